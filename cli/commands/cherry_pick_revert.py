@@ -9,13 +9,19 @@ import click
 
 from pyvcs.cli.commands._continue_abort import merging_options, run_action
 from pyvcs.cli.output import info
-from pyvcs.cli.parser.parameters import CommandWithPaths, git_defaults, number, pointers_option
+from pyvcs.cli.parser.parameters import (
+    CommandWithPaths,
+    git_defaults,
+    number,
+    pointers_option,
+    spelling_option,
+)
 from pyvcs.cli.reports.pick import report_picks
 from pyvcs.cli.session import Session
 from pyvcs.errors import RevisionUnknown, Usage
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.rewrite.cherry_pick import cherry_pick, revert
-from pyvcs.operations.rewrite.partial_revert import Files, Values
+from pyvcs.operations.rewrite.partial_revert import Files, selected_part
 from pyvcs.queries.branches import head, list_branches
 from pyvcs.queries.parents import seen_parents
 from pyvcs.queries.revision import resolve_range
@@ -70,6 +76,7 @@ def cherry_pick_command(
 @click.command("revert", cls=CommandWithPaths)
 @click.argument("revisions", nargs=-1, metavar="REV... [-- PATH...]")
 @pointers_option
+@spelling_option
 @_picking_options
 @click.pass_obj
 def revert_command(
@@ -80,6 +87,7 @@ def revert_command(
     as_json: bool,
     after: list[str] | None,
     pointers: tuple[str, ...],
+    spelling: bool,
 ) -> int:
     """Undo the changes of earlier commits, in new commits.
 
@@ -97,22 +105,24 @@ def revert_command(
       pyvcs revert v1..HEAD
       pyvcs revert HEAD~1 -- locale/fr.json
       pyvcs revert HEAD~1 --pointer '/*/zip' -- people.csv
+      pyvcs revert HEAD~1 --spelling
     """
     if action:
-        has_arguments = bool(revisions or parent or as_json or after or pointers)
+        has_arguments = bool(revisions or parent or as_json or after or pointers or spelling)
         return run_action(session.replica, action, has_arguments=has_arguments)
     if after == []:  # An empty variable in a script must not revert everything.
         raise Usage("no path follows `--`", hint="leave it out to revert the whole commit")
     if after is None:
         options = [word for pointer in pointers for word in ("--pointer", pointer)]
         options += ["--parent", str(parent)] if parent else []
+        options += ["--spelling"] if spelling else []
         _check_no_paths(session, revisions, options)
     files = Files(session.paths(after), may_be_patterns=True) if after else None
-    part = Values(pointers, files) if pointers else files
-    result = revert(session.replica, *revisions, parent=parent, part=part)
+    part = selected_part(files, pointers, spelling=spelling)
+    result = revert(session.replica, *revisions, parent=1 if spelling else parent, part=part)
     code = report_picks(session.replica, result, as_json=as_json)
     sources = [*(commit.source for commit in result.created), *result.dropped]
-    if not result.conflicts and _may_be_merged_again(session.replica, sources):
+    if not (result.conflicts or spelling) and _may_be_merged_again(session.replica, sources):
         info(
             "hint: merging the same branch again won't bring these changes back;"
             " for that, revert the new commit first"

@@ -8,7 +8,7 @@ import click
 
 from pyvcs.cli.format.text import counted, kept_note
 from pyvcs.cli.output import info, write_data
-from pyvcs.cli.parser.parameters import pointers_option, quiet_option
+from pyvcs.cli.parser.parameters import pointers_option, quiet_option, spelling_option
 from pyvcs.cli.reports.conflicts import report_conflicts
 from pyvcs.cli.session import Session
 from pyvcs.conflicts.open_conflicts import open_conflicts
@@ -24,7 +24,7 @@ from pyvcs.replica import Replica
 
 
 @click.command("restore")
-@click.argument("paths", nargs=-1, required=True, metavar="PATH...")
+@click.argument("paths", nargs=-1, metavar="PATH...")
 @click.option(
     "-s",
     "--source",
@@ -33,6 +33,7 @@ from pyvcs.replica import Replica
     help="The commit to take them from (default: as staged, or HEAD).",
 )
 @pointers_option
+@spelling_option
 @quiet_option
 @click.option("-S", "--staged", is_flag=True, help="Restore what is staged, and not the files.")
 @click.option("-W", "--worktree", is_flag=True, help="With --staged: restore both.")
@@ -43,6 +44,7 @@ def restore_command(
     paths: tuple[str, ...],
     revision: str | None,
     pointers: tuple[str, ...],
+    spelling: bool,
     staged: bool,
     worktree: bool,
     vanished: bool,
@@ -56,12 +58,20 @@ def restore_command(
     With --pointer, you restore only some values of a document or table, and keep your other edits.
     In a pointer, `*` stands for any row, record or key.
 
+    With --spelling, you undo what a spreadsheet did when it saved a table, such as 7 for 007, and
+    keep your edits. Without a PATH, that applies to all tables.
+
     \b
     Example:
       pyvcs restore --source HEAD~1 settings.json
       pyvcs restore people.csv --pointer '/*/zip'
+      pyvcs restore --spelling
     """
-    replica, selected = session.replica, session.paths(paths)
+    if not (paths or spelling):
+        raise click.MissingParameter(param_type="argument", param_hint="'PATH...'")
+    if spelling and (pointers or staged):
+        raise Usage("--spelling doesn't work with --pointer or --staged")
+    replica, selected = session.replica, session.paths(paths) if paths else [b""]
     if vanished:
         lost = vanished_content(replica, status(replica).changes).lost
         if not (selected := [path for path in sorted(lost) if is_selected(path, selected)]):
@@ -72,7 +82,7 @@ def restore_command(
             "--pointer doesn't work with --staged",
             hint="unstage the file, and stage what you want with `pyvcs add --pointer`",
         )
-    if pointers:
+    if pointers or spelling:
         _restore_values(replica, selected, pointers, revision)
         return
     if staged and not worktree:
@@ -104,9 +114,10 @@ def _restore_values(
 
     source = resolve_commit(replica, revision or replica.refs.index or "HEAD")
     files = expand_tracked(replica, paths, source, replica.refs.index)
-    restored = restore_values(replica, files, pointers, source)
+    restored = restore_values(replica, files, pointers or None, source)
     for file, count in restored.items():
-        values = counted(count, "value")
+        values = counted(count, "value") if count else "the format"
         write_data(f"restored {values} in {path_text(file.path)}{kept_note(file.kept)}")
     if not restored:
-        info("Nothing to restore: the selected values haven't changed")
+        reason = "the selected values haven't changed" if pointers else "no table was respelled"
+        info(f"Nothing to restore: {reason}")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
@@ -44,6 +45,8 @@ def table_lines(diff: TableDiff, paint: Paint, *, in_full: bool = False) -> Iter
         new = [] if after is None else [paint("added", text(after, before))]
         return " -> ".join(old + new)
 
+    for what, (was, now) in diff.form.items():
+        yield f"~ {what} {json.dumps(was.decode())} -> {json.dumps(now.decode())}"
     for before, after in diff.columns:
         sign = "+" if before is None else "-" if after is None else "~"
         yield f"{sign} column {change(before, after)}"

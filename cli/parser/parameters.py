@@ -117,6 +117,9 @@ remote_argument = click.argument("remote_name", required=False, metavar="[REMOTE
 """The name of a remote, or its address."""
 
 
+spelling_option = click.option(
+    "--spelling", is_flag=True, help="Only undo what a spreadsheet has respelled in tables."
+)
 pointers_option = click.option(
     "--pointer",
     "pointers",

@@ -25,9 +25,6 @@ from pyvcs.worktree.unwanted_files import by_top_folder
 
 KEEP_FILE = "to keep a file as it is, run `pyvcs resolve FILE`, and commit"
 
-MAX_CHECKED_TABLES = 20
-"""How many tables of a commit are searched for damage. Only a program changes more at once."""
-
 
 def print_dropped(replica: Replica, source: Oid, as_json: bool) -> None:
     """Report that the picked commit `source` is skipped, because your resolution made it empty."""
@@ -97,7 +94,7 @@ def print_commit(
         counts.append(f"{counted(len(resolved), 'conflict')} resolved")
     if counts:
         write(f" {', '.join(counts)}")
-    if len(commit.parents) == 1 and not (replica.refs.merging or is_silenced()):
+    if commit.parents and not (replica.refs.merging or is_silenced()):
         _print_damage(replica, commit.parents[0], oid)
     if branch is not None and current.is_behind:
         info(f"hint: {behind_line(replica, branch, count_waiting(replica))}")
@@ -108,11 +105,11 @@ def print_commit(
 
 def _print_damage(replica: Replica, parent: Oid, oid: Oid) -> None:
     differences = commit_differences(replica.store, parent, oid)
-    tables = [path for path, old, new in differences if old and new and format_of(path) == "table"]
-    if tables:  # Most commits have none, and needn't load their parser.
-        from pyvcs.cli.reports.damaged_tables import print_damaged_columns
+    if any(format_of(path) == "table" for path, _, _ in differences):
+        # Most commits have none, and needn't load their parser.
+        from pyvcs.cli.reports.damaged_tables import print_damaged_tables
 
-        print_damaged_columns(replica, parent, oid, tables[:MAX_CHECKED_TABLES])
+        print_damaged_tables(replica, oid)
 
 
 def _summary(replica: Replica, before: Oid | None, after: Oid) -> str:

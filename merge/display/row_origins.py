@@ -1,39 +1,35 @@
 """Find where each row and cell of a table was in an earlier version. This is for `blame`.
 
-Idea.        Rows with the same text match first, wherever they stand. The others match by their
-             key. A row with a new key matches the one whose position it took, if no other cell
-             differs. Without a key, rows match if at least half of their cells are equal.
+Idea.        Rows with the same text match first, wherever they stand. table_pair.py matches
+             the others.
 Invariant.   No row matches two others.
 Cost.        A diff of the changed parts. Only rows that differ are split into cells.
              A question about one row usually needs only a search for its text or its key.
 Not handled. Below a stray quote, a row of several lines may count as several rows.
-             A row whose key has changed together with another cell, or in a sort, counts as new.
 """
 
 from __future__ import annotations
 
-import re
-from collections import Counter, defaultdict, deque
-from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Iterable, Sequence
 from functools import cached_property
 from io import BytesIO
-from itertools import chain, islice, pairwise
-from operator import itemgetter
+from itertools import islice, pairwise
 from typing import NamedTuple
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.display.bit_vector_lcs import quick_matched_runs
 from pyvcs.merge.display.changed_parts import Part, changed_parts, count_lines
+from pyvcs.merge.display.table_pair import TablePair, keeps_its_name
+from pyvcs.merge.sequence.pairs import grouped
 from pyvcs.merge.table.dialect import Cells, Rows, is_respelled, plain, without_ending
 from pyvcs.merge.table.encodings import in_utf8
-from pyvcs.merge.table.guess_key import has_renumbered_rows
-from pyvcs.merge.table.keyed_table import KeyedTable, match_rows
+from pyvcs.merge.table.keyed_table import KeyedTable
 from pyvcs.merge.table.named_rows import (
     TableKey,
     Top,
     cells_of,
     first_lines,
+    picker,
     row_name,
     rows_of,
     start_of_name,
@@ -44,8 +40,6 @@ from pyvcs.merge.table.preamble import split_preamble
 from pyvcs.merge.table.saved_form import SAMPLE_LINES, in_one_form
 from pyvcs.merge.text.lines import LF, is_utf8
 from pyvcs.merge.versions import Versions
-
-_TEXT = re.compile(rb"(?!-?\d).", re.DOTALL)
 
 
 class EditedRow(NamedTuple):
@@ -87,7 +81,17 @@ class RowOrigins:
 
     @cached_property
     def same(self) -> list[int | None]:
-        """At the index of each line, its old number, or None unless its row has the same text."""
+        """At the index of each line, its old number, or None unless its row is the same."""
+        if self._has_same_top or not (self._before and self._after):
+            return self._same_text
+        width = min(len(self._pair.old.columns), len(self._pair.new.columns))
+        if all(self.columns.get(index) == index for index in range(width)):
+            return self._same_text
+        header = self._versions[1].lines[-1]  # Below it, the same text has other cells now.
+        return self._same_text[:header] + [None] * (len(self._same_text) - header)
+
+    @cached_property
+    def _same_text(self) -> list[int | None]:
         parts, old_text, new_text, old_numbers, new_numbers = self._parts
         same: list[int | None] = [None]
         done = 0
@@ -113,7 +117,7 @@ class RowOrigins:
         if row not in self._before and not self._before.endswith(without_ending(row)):
             return None
         start = _only_start(row, self._before)
-        if start is None or _only_start(row, self._after) is None:
+        if start is None or not self._has_same_top or _only_start(row, self._after) is None:
             return self.same[line]
         return self._before.count(LF, 0, start) + 1
 
@@ -141,7 +145,7 @@ class RowOrigins:
         if len(olds) != 1 or len(news) != 1:
             return None
         old, old_line = before.body[olds[0]], first + b"".join(before.body[: olds[0]]).count(LF)
-        if not self._key.is_declared and not _keeps_its_name(
+        if not self._key.is_declared and not keeps_its_name(
             cells_of(before, old),
             cells_of(after, new),
             _indexes_of(key, after),
@@ -154,35 +158,43 @@ class RowOrigins:
         return edit and edit._replace(line=old_line)
 
     @cached_property
-    def _edits(self) -> _Edits:
+    def _versions(self) -> tuple[_Version, _Version]:
         _, old_text, new_text, old_numbers, new_numbers = self._parts
         preamble = self._top.preamble if self._has_same_top else None
         old = _Version(old_text, old_numbers, self._top.preamble)
-        new = _Version(new_text, new_numbers, preamble)
-        old_index = {line: index for index, line in enumerate(old.lines)}
-        matches = {
-            index: old_index[old_line]
-            for index, line in enumerate(new.lines)
-            if (old_line := self.same[line]) in old_index
-        }
-        edits = _Edits(old, new, matches, self._key.columns)
-        may_be_a_rank = not self._key.is_declared and edits.passes_values_between_keys()
-        with suppress(InvalidDocument):  # A header with a carriage return can't have a key.
-            if may_be_a_rank and has_renumbered_rows(old_text, new_text):
-                return _Edits(old, new, matches, key=(), rank=self._key.columns)
-        return edits
+        return old, _Version(new_text, new_numbers, preamble)
+
+    @cached_property
+    def _pair(self) -> TablePair:
+        old, new = self._versions
+        index_of = {line: index for index, line in old.lines.items()}
+        olds = ((n, self._same_text[line]) for n, line in new.lines.items())
+        same = {n: index_of[line] for n, line in olds if line in index_of}
+        return TablePair(old.table, new.table, self._key, same)
 
     @cached_property
     def edited(self) -> dict[int, EditedRow]:
-        """The rows whose text differs. An empty cell in a new column is no change."""
-        return self._edits.find() if self._before and self._after else {}
+        """The rows that aren't the `same`. An empty cell in a new column is no change."""
+        if not (self._before and self._after):
+            return {}
+        old, new = self._versions
+        is_header = old.lines[-1] not in self.same  # and not the first row of a table without one
+        return {
+            new.lines[n]: EditedRow(old.lines[o], _changed(self._pair, old.rows[o], new.rows[n]))
+            for n, o in (({-1: -1} if is_header else {}) | self._pair.rows).items()
+            if self.same[new.lines[n]] is None
+        }
+
+    def guessed(self) -> set[int]:
+        """Return the `edited` rows that may well be new ones."""
+        return {self._versions[1].lines[n] for n in self._pair.guessed()}
 
     @cached_property
     def columns(self) -> dict[int, int]:
         """The old index of each column that isn't new."""
         if self._has_same_top:
             return {index: index for index in range(len(self._top.dialect.cells(self._top.header)))}
-        return self._edits.columns
+        return self._pair.columns
 
     def changed_columns(self, line: int) -> frozenset[int] | None:
         """Return the columns with new values in a row, or None if it can't be compared."""
@@ -199,7 +211,12 @@ class RowOrigins:
         """Return whether a row with this name is gone, or has another key now."""
         if not self._before or start_of_name(name) not in self._before:
             return False
-        return not self._after or name in self._edits.removed_names()
+        if not self._after:
+            return True
+        pair, key_of = self._pair, picker(_indexes_of(self._key.columns, self._pair.new))
+        old = [row_name(key_of(pair.old_cells(row))) for row in pair.old.body]
+        new = [row_name(key_of(pair.split_new(row))) for row in pair.new.body]
+        return old.count(name) > new.count(name)
 
 
 def in_saved_form(before: bytes, after: bytes) -> tuple[bytes, bytes] | None:
@@ -238,18 +255,6 @@ def _rows_with_key(table: KeyedTable, key: Cells) -> list[int]:
     part = wanted[0].removeprefix(b"-")  # Only the rows that contain it are split into cells.
     rows = ((index, row) for index, row in enumerate(table.body) if part in row)
     return [index for index, row in rows if list(map(plain, table.key_of(row))) == wanted]
-
-
-def _keeps_its_name(
-    old: Cells, new: Cells, key: Sequence[int], is_unique: Callable[[bytes], bool]
-) -> bool:
-    """Return whether two rows with the same key are one, even if that key is only a rank.
-
-    Besides the key, they must agree in all texts, or in a unique one. Numbers and dates may differ.
-    """
-    pairs = (pair for index, pair in enumerate(zip(old, new, strict=True)) if index not in key)
-    texts = [(a, b) for a, b in pairs if _TEXT.match(a) or _TEXT.match(b)]
-    return all(a == b for a, b in texts) or any(a == b and is_unique(a) for a, b in texts)
 
 
 def _indexes_of(names: Iterable[str], table: KeyedTable) -> list[int]:
@@ -300,177 +305,29 @@ def _old_indexes(old: Rows, new: Rows) -> dict[int, int]:
         for old_start, new_start, length in runs
         for offset in range(length)
     }
-    unmatched: defaultdict[bytes, deque[int]] = defaultdict(deque)
-    for index in sorted(set(range(len(old))).difference(old_index.values())):
-        unmatched[old[index]].append(index)
-    for index, row in enumerate(new):
-        if index not in old_index and unmatched[row]:
-            old_index[index] = unmatched[row].popleft()
+    taken = set(old_index.values())
+    gone = {index: row for index, row in enumerate(old) if index not in taken}
+    added = {index: row for index, row in enumerate(new) if index not in old_index}
+    for olds, news in grouped(gone, added, bytes):
+        old_index.update(zip(news, olds, strict=False))
     return old_index
 
 
 class _Version:
-    """Some rows of a table, with its header. `lines` has the first line of each."""
+    """Some rows of a table, and the first line of each. The header has the index -1."""
 
     def __init__(self, text: bytes, numbers: Sequence[int], preamble: bytes | None) -> None:
         self.table = KeyedTable(text, preamble=preamble)
-        self.rows = rows_of(self.table)
-        self.lines = [numbers[start - 1] for start in first_lines(self.rows)[:-1]]
-        self.header_index = len(self.rows) - len(self.table.body) - 1
+        rows = rows_of(self.table)
+        first = len(self.table.body) - len(rows)
+        self.rows = dict(enumerate(rows, first))
+        self.lines = dict(enumerate([numbers[n - 1] for n in first_lines(rows)[:-1]], first))
 
 
-class _Edits:
-    """Matches the rows whose text differs. Rows are known by their indexes in a `_Version`."""
-
-    def __init__(
-        self,
-        old: _Version,
-        new: _Version,
-        matches: Mapping[int, int],
-        key: Sequence[str],
-        rank: Sequence[str] = (),
-    ) -> None:
-        self._old, self._new, self._matches = old, new, dict(matches)
-        self._gone = _cells_of_the_rest(old, matches.values())
-        self._added = _cells_of_the_rest(new, matches)
-        self._key, self._rank = _indexes_of(key, new.table), _indexes_of(rank, new.table)
-        self.columns = _old_columns(old.table, new.table, key)
-        self._before = {index: self._in_new_columns(row) for index, row in self._gone.items()}
-
-    def _in_new_columns(self, old: Cells) -> Cells:
-        indexes = map(self.columns.get, range(len(self._new.table.columns)))
-        return tuple([b"" if index is None else old[index] for index in indexes])
-
-    def passes_values_between_keys(self) -> bool:
-        """Return whether a changed row has the unique value of an old one with another key."""
-        old, new = _owners(self._before), _owners(self._added)
-        pairs = ((self._before[old[cell]], self._added[new[cell]]) for cell in old.keys() & new)
-        return any(before[n] != after[n] for before, after in pairs for n in self._key)
-
-    def find(self) -> dict[int, EditedRow]:
-        """Return the edited rows, by their lines."""
-        unedited = set(self._matches)
-        if self._new.header_index in self._added and self._old.header_index in self._gone:
-            self._matches[self._new.header_index] = self._old.header_index
-        if self._key and all(index in self.columns for index in self._key):
-            self._match_by(self._key)
-            self._match_new_keys()
-        else:
-            self._match_by(sorted(self.columns))
-            self._match_similar()
-            if self._rank:
-                self._match_kept_ranks()
-        return {
-            self._new.lines[new]: EditedRow(self._old.lines[old], self.changed(new, old))
-            for new, old in self._matches.items()
-            if new not in unedited
-        }
-
-    def _rest(self) -> tuple[dict[int, Cells], dict[int, Cells]]:
-        """Return the old and the new rows that have no match yet, both in the new columns."""
-        taken = set(self._matches.values())
-        old = {index: row for index, row in self._before.items() if index not in taken}
-        return old, {index: row for index, row in self._added.items() if index not in self._matches}
-
-    def _match_by(self, columns: Sequence[int]) -> None:
-        """Match rows that agree in some columns; first those that agree in all of them."""
-        for compared in (sorted(self.columns), columns):
-            old, new = self._rest()
-            waiting: defaultdict[Hashable, deque[int]] = defaultdict(deque)
-            for index, row in old.items():
-                waiting[tuple([plain(row[column]) for column in compared])].append(index)
-            for index, row in new.items():
-                if found := waiting.get(tuple([plain(row[column]) for column in compared])):
-                    self._matches[index] = found.popleft()
-
-    def _match_new_keys(self) -> None:
-        old, new = self._rest()
-        for index, row in new.items():
-            old_index = self._matches.get(index - 1, -2) + 1
-            others = [column for column in range(len(row)) if column not in self._key]
-            # With less in common, such as a price, it may well be another thing.
-            has_content = sum(bool(row[column]) for column in others) > 1
-            if (
-                has_content
-                and old_index in old
-                and all(old[old_index][n] == row[n] for n in others)
-            ):
-                self._matches[index] = old_index
-                del old[old_index]
-
-    def _match_similar(self) -> None:
-        """Match rows by the values that no other changed row has, the most similar ones first."""
-        old, new = self._rest()
-        old_owners, new_owners = _owners(old), _owners(new)
-        pairs = {(new_owners[cell], old_owners[cell]) for cell in old_owners.keys() & new_owners}
-        for count, index, old_index in sorted((len(self.changed(*pair)), *pair) for pair in pairs):
-            if index in new and old_index in old and 2 * count <= len(new[index]):
-                self._matches[index] = old_index
-                del new[index], old[old_index]
-
-    def _match_kept_ranks(self) -> None:
-        old, new = self._rest()
-        counts = Counter(chain(*self._before.values(), *self._added.values()))
-        rank_of = itemgetter(*self._rank)
-        by_rank = {rank_of(row): index for index, row in old.items()}
-        for index, row in new.items():
-            was = by_rank.get(rank_of(row))
-            if was in old and _keeps_its_name(old[was], row, self._rank, lambda c: counts[c] == 2):
-                self._matches[index] = was
-                del old[was]
-
-    def changed(self, index: int, old_index: int) -> frozenset[int]:
-        """Return the columns in which a new row differs from an old one."""
-        pairs = enumerate(zip(self._before[old_index], self._added[index], strict=True))
-        changed = {n for n, (old, new) in pairs if old != new and not is_only_saved(old, new)}
-        has_surplus = _has_surplus(self._new, index)
-        if has_surplus != _has_surplus(self._old, old_index):  # as in `1,5` and `"1,5"`
-            changed.add(len(self._added[index]) - 1)
-        return frozenset(changed)
-
-    def removed_names(self) -> set[str]:
-        """Return the names of the old rows that have no match, or have another key now."""
-        key = [self.columns[index] for index in self._key if index in self.columns]
-        old = {row_name([row[index] for index in key]) for row in self._gone.values()}
-        return old - {row_name([row[index] for index in self._key]) for row in self._added.values()}
-
-
-def _cells_of_the_rest(version: _Version, matched: Iterable[int]) -> dict[int, Cells]:
-    rest = set(range(version.header_index, len(version.rows))).difference(matched)
-    return {index: cells_of(version.table, version.rows[index]) for index in sorted(rest)}
-
-
-def _has_surplus(version: _Version, index: int) -> bool:
-    table = version.table
-    return len(table.dialect.spelled_cells(version.rows[index])) > len(table.columns)
-
-
-def _owners(rows: Mapping[int, Cells]) -> dict[tuple[int, bytes], int]:
-    """Map each column and value that only one of some rows has to that row."""
-    counts = Counter(cell for row in rows.values() for cell in enumerate(row))
-    return {
-        (column, value): index
-        for index, row in rows.items()
-        for column, value in enumerate(row)
-        if value and counts[column, value] == 1
-    }
-
-
-def _old_columns(old: KeyedTable, new: KeyedTable, key: Sequence[str]) -> dict[int, int]:
-    """Map the indexes of columns to old ones: by name, by their values, and then by position."""
-    own_names = new.columns
-    if set(old.columns) - set(new.columns) and set(new.columns) - set(old.columns):
-        try:
-            old.set_key(key)
-            new.set_key(key)
-        except InvalidDocument:  # The key's column may be the renamed one.
-            old.set_key(())
-            new.set_key(())
-        match_rows(old, new)  # A renamed column gets its old name.
-    old_names, new.columns = new.columns, own_names
-    old_index = {column: index for index, column in enumerate(old.columns)}
-    columns = {index: old_index[name] for index, name in enumerate(old_names) if name in old_index}
-    for index in range(min(len(old.columns), len(new.columns))):
-        if index not in columns and index not in columns.values():
-            columns[index] = index
-    return columns
+def _changed(pair: TablePair, before: bytes, after: bytes) -> frozenset[int]:
+    """Return the columns in which a new row differs from an old one."""
+    cells = enumerate(zip(pair.old_cells(before), pair.split_new(after), strict=True))
+    changed = {c for c, (old, new) in cells if old != new and not is_only_saved(old, new)}
+    if pair.old.is_long(before) != pair.new.is_long(after):  # as in `1,5` and `"1,5"`
+        changed.add(len(pair.new.columns) - 1)
+    return frozenset(changed)

@@ -2,6 +2,7 @@
 
     myers.py         searches for a short edit script, with a limit on the effort
     matching.py      prepares that search, and returns the runs that two sequences share
+    pairs.py         pairs records by a name, wherever they stand
     diff.py          turns one matching into a Hunk for each change
     diff3.py         turns two matchings into a MergedSequence of Chunks (merge/result.py)
     merge_order.py   merges the order of unique items, such as keys, into a MergedOrder

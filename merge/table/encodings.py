@@ -6,12 +6,16 @@ Other texts aren't converted, because they may declare their encoding, as XML do
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
+from contextlib import suppress
 
-from pyvcs.merge.text.lines import is_utf8
+from pyvcs.merge.text.lines import differ_in_encoding, is_utf8
 from pyvcs.merge.versions import Versions
 
 _CODE_PAGES = (*(f"cp{number}" for number in range(1250, 1258)), "mac_roman")
 _WORD = re.compile(r"(?:\w|[^\x00-\x7f])+", re.ASCII)
+_ASIAN_PAGES = ("cp932", "gbk", "cp949", "cp950")
+_SAVED_WORD = re.compile(rb"[?-\xff]+")
 
 
 def in_utf8(texts: Versions[bytes]) -> Versions[bytes]:
@@ -28,3 +32,26 @@ def in_utf8(texts: Versions[bytes]) -> Versions[bytes]:
         return fitting[0].encode() if is_certain else text
 
     return texts.map(converted)
+
+
+def in_one_encoding(texts: Sequence[bytes]) -> tuple[list[bytes], list[str | None]]:
+    """Return versions in UTF-8 if one of them is, and the code page that each was converted from.
+
+    This is for comparisons, and not for merges: it takes the likeliest page, not only a proven one.
+    """
+    if not differ_in_encoding(texts):
+        return list(texts), [None] * len(texts)
+    words = {word for text in filter(is_utf8, texts) for word in _SAVED_WORD.findall(text)}
+    known = [word.decode() for word in words if not word.isascii()]
+
+    def converted(text: bytes) -> tuple[bytes, str | None]:
+        own = set() if is_utf8(text) else set(_SAVED_WORD.findall(text))
+        pages = (*_CODE_PAGES[2:], *_CODE_PAGES[:2], *_ASIAN_PAGES)  # Windows-1252 wins a tie.
+        counts = {p: sum(word.encode(p, "replace") in own for word in known) for p in pages}
+        if counts[page := max(pages, key=counts.__getitem__)]:
+            with suppress(UnicodeError):
+                return text.decode(page).encode(), page
+        return text, None
+
+    results = list(map(converted, texts))
+    return [text for text, _ in results], [page for _, page in results]

@@ -10,9 +10,10 @@ from __future__ import annotations
 import re
 from bisect import bisect_right
 from collections import Counter
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import cached_property
 from itertools import accumulate
+from operator import itemgetter
 from typing import NamedTuple
 
 from pyvcs.merge.json.pointer import join_pointer, split_pointer
@@ -103,8 +104,17 @@ def text_of(cell: bytes) -> str:
 
 def cells_of(table: KeyedTable, row: bytes) -> Cells:
     """Return the value of a row in each column. The last one includes any surplus cells."""
-    cells = table.in_columns(table.dialect.spelled_cells(row))
-    return tuple(map(unquoted, cells) if b'"' in row else cells)
+    cells = row.removesuffix(LF).removesuffix(b"\r").split(table.dialect.delimiter)
+    if len(cells) == len(table.columns) and b'"' not in row:  # as in most rows
+        return tuple(cells)
+    return tuple(map(unquoted, table.in_columns(table.dialect.spelled_cells(row))))
+
+
+def picker(columns: Sequence[int]) -> Callable[[Cells], Cells]:
+    """Return a function that returns some cells of a row."""
+    if len(columns) > 1:
+        return itemgetter(*columns)
+    return itemgetter(slice(columns[0], columns[0] + 1) if columns else slice(0))
 
 
 def row_name(key: Iterable[bytes]) -> str:

@@ -6,6 +6,7 @@
     documents.py      JSON, YAML, TOML and INI
     quotes.py         keeps `"no"` from becoming `no` when a document is written
     tables.py         CSV and TSV
+    spelling.py       undoes what a spreadsheet did to a table
     match_records.py  which record was which, if some of their fields are damaged
     records_in_lists.py  prepares the items of a list for that
     violations.py     which values break a rule such as `unique`; checked_data.py reads them

@@ -31,6 +31,8 @@ class Change(NamedTuple):
     """Whether it is about more than was selected, like the removal of the row of a cell."""
     is_guess: bool = False
     """Whether it is unclear which record of the other version it belongs to."""
+    address: tuple[int | None, int | None] | None = None
+    """The line and the column of a cell in the later version."""
 
 
 class Comparison(Protocol):

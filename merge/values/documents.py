@@ -29,8 +29,9 @@ from pyvcs.merge.json.pointer import is_index, join_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, members_of
 from pyvcs.merge.json.value_rules import FileRules, Path
 from pyvcs.merge.sequence.matching import longest_increasing
+from pyvcs.merge.sequence.pairs import aligned
 from pyvcs.merge.values.change import Change
-from pyvcs.merge.values.match_records import Matches, aligned
+from pyvcs.merge.values.match_records import Matches
 from pyvcs.merge.values.quotes import Original, with_quotes_of
 from pyvcs.merge.values.records_in_lists import match_listed_records
 from pyvcs.merge.values.selector import Selector, fits, is_pattern, on_one_line, step_for

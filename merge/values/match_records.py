@@ -12,12 +12,13 @@ Not handled. Without a key, a new record counts as a deleted one if all other fi
 from __future__ import annotations
 
 import re
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
 from itertools import pairwise
 from typing import Literal, NamedTuple
 
 from pyvcs.merge.sequence.matching import longest_increasing
+from pyvcs.merge.sequence.pairs import aligned, grouped, unique_pairs
 
 _LETTER = re.compile(r"[A-Za-z]|[^\x00-\x7f]")
 
@@ -67,10 +68,10 @@ def match_records(
         key, selected, others = (tuple(map(plain, part or ())) for part in record)
         return Record(key or None, selected, others)
 
-    pairs = _unique_pairs(old, new, lambda record: record.key)
+    pairs = unique_pairs(old, new, lambda record: record.key)
     gone = {at: made_plain(each) for at, each in unmatched(old, pairs.values()).items()}
     added = {at: made_plain(each) for at, each in unmatched(new, pairs).items()}
-    pairs |= _unique_pairs(gone, added, lambda record: record.key)
+    pairs |= unique_pairs(gone, added, lambda record: record.key)
     doubts = set() if kind == "declared" else _passed_keys(old, new, pairs, kind)
     gone, added = unmatched(gone, pairs.values()), unmatched(added, pairs)
     if kind == "selected":
@@ -89,7 +90,7 @@ def match_records(
     gone, added = unmatched(gone, pairs.values()), unmatched(added, pairs)
 
     # Of the rest, these may be edits of each other: those without a key, or with a corrected one.
-    lookalikes = _grouped(gone, added, lambda record: record.key)
+    lookalikes = grouped(gone, added, lambda record: record.key)
     if kind == "guessed" and gone and added:
         for o, n in (*places, *_sharing_a_value(old, new)):
             if o in gone and n in added and _are_alike(gone[o], added[n]):
@@ -99,28 +100,13 @@ def match_records(
     return Matches(pairs, frozenset(doubts | twins), frozenset(in_place))
 
 
-def _unique_pairs(old: Records, new: Records, name: Callable[[Record], Hashable]) -> dict[int, int]:
-    """Match the records that are the only ones with their name, in both versions."""
-
-    def by_name(records: Records) -> dict[Hashable, int]:
-        names = list(map(name, records.values()))
-        named = dict(zip(names, records, strict=True))
-        if len(named) == len(names) and all(names):
-            return named
-        counts = Counter(names)
-        return {each: at for each, at in named.items() if each and counts[each] == 1}
-
-    before = by_name(old)
-    return {at: before[each] for each, at in by_name(new).items() if each in before}
-
-
 def _passed_keys(old: Records, new: Records, pairs: dict[int, int], kind: KeyKind) -> set[Pair]:
     """Return all edited pairs if a record seems to have the key of another, as in a ranking."""
     edited = {n: o for n, o in pairs.items() if old[o].others != new[n].others}
     if not edited:
         return set()
     edited_before = set(edited.values())
-    alike = _unique_pairs(old, new, lambda record: record.others)
+    alike = unique_pairs(old, new, lambda record: record.others)
     passed = [new[n] for n, o in alike.items() if n in edited or o in edited_before]
     # Two amounts are often equal by chance, but not most of those that have changed.
     are_most = len(passed) > max(1, len(edited) / 2)
@@ -139,7 +125,7 @@ def _match_by_other_fields(gone: Records, added: Records, pairs: dict[int, int])
 
     Several that look alike match in their order, unless anything suggests a sort.
     """
-    groups = _grouped(gone, added, lambda record: (record.key, record.others))
+    groups = grouped(gone, added, lambda record: (record.key, record.others))
     even = {n: o for olds, news in groups if len(olds) == len(news) for o, n in _zip(olds, news)}
     is_in_order = _is_in_order(pairs | even)
     doubts: set[Pair] = set()
@@ -151,7 +137,7 @@ def _match_by_other_fields(gone: Records, added: Records, pairs: dict[int, int])
         if len(olds) == len(news) and (len(values) == 1 or keeps_order):
             pairs |= {n: o for o, n in _zip(olds, news)}
             continue
-        for same in _grouped(before, after, lambda record: record.selected):
+        for same in grouped(before, after, lambda record: record.selected):
             pairs |= {n: o for o, n in _zip(*same)}
         doubts |= _as_doubts(olds, news)
     return doubts
@@ -170,17 +156,6 @@ def _maybe_replaced(old: Records, pairs: dict[int, int], edited: set[int]) -> se
     is_sorted = not _is_in_order(sure) or 2 * len(in_order) < len(pairs)
     common = {old[o].others for o in sure.values()}
     return {(pairs[n], n) for n in edited if not is_sorted or old[pairs[n]].others in common}
-
-
-def _grouped(
-    old: Records, new: Records, name: Callable[[Record], Hashable]
-) -> list[tuple[list[int], list[int]]]:
-    """Return the old and the new positions for each name that both versions have."""
-    groups: defaultdict[Hashable, tuple[list[int], list[int]]] = defaultdict(lambda: ([], []))
-    for side, records in enumerate((old, new)):
-        for at, record in records.items():
-            groups[name(record)][side].append(at)
-    return list(filter(all, groups.values()))
 
 
 def _zip(olds: list[int], news: list[int]) -> Iterator[tuple[int, int]]:
@@ -213,7 +188,7 @@ def _sharing_a_value(old: Records, new: Records) -> Iterator[tuple[int, int]]:
     """Yield the pairs that alone have some value in a field, or in all unselected fields."""
     width = len(next(iter(old.values())).others)
     for fields in (slice(None), *(slice(index, index + 1) for index in range(width))):
-        pairs = _unique_pairs(old, new, lambda record: record.others[fields])  # noqa: B023
+        pairs = unique_pairs(old, new, lambda record: record.others[fields])  # noqa: B023
         yield from ((o, n) for n, o in pairs.items())
 
 
@@ -221,26 +196,3 @@ def _are_alike(old: Record, new: Record) -> bool:
     """Return whether half of the fields are equal. The key counts, and empty fields don't."""
     filled = [a == b for a, b in zip(old.others, new.others, strict=True) if a or b]
     return 2 * filled.count(True) > len(filled)
-
-
-def aligned[T](
-    old: Iterable[T], new: Iterable[T], pairs: Mapping[T, T]
-) -> list[tuple[T | None, T | None]]:
-    """Return all pairs in their new order, with each removed item below the one that it followed.
-
-    >>> aligned("abc", "cad", {"a": "a", "c": "c"})
-    [('c', 'c'), ('a', 'a'), ('b', None), (None, 'd')]
-    """
-    kept = set(pairs.values())
-    below: defaultdict[T | None, list[tuple[T | None, T | None]]] = defaultdict(list)
-    above = None
-    for each in old:
-        if each in kept:
-            above = each
-        else:
-            below[above].append((each, None))
-    result = below.pop(None, [])
-    for each in new:
-        before = pairs.get(each)
-        result += [(before, each), *below.get(before, ())]
-    return result

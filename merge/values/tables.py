@@ -8,17 +8,19 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Callable, Collection, Hashable, Iterator, Sequence
+from collections.abc import Collection, Hashable, Iterator, Sequence
 from functools import cache, cached_property, partial
-from operator import itemgetter
 from typing import Any
 
 from pyvcs.errors import CannotWrite, Usage
+from pyvcs.merge.display.respelling import gist
 from pyvcs.merge.display.row_origins import RowOrigins, is_only_saved
 from pyvcs.merge.json.pointer import escape_token
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.json.value_rules import FileRules
+from pyvcs.merge.sequence.pairs import aligned
 from pyvcs.merge.table.dialect import Cells, plain, row_ending, without_ending
+from pyvcs.merge.table.encodings import in_one_encoding
 from pyvcs.merge.table.keyed_table import KeyedTable
 from pyvcs.merge.table.named_rows import (
     Address,
@@ -26,6 +28,7 @@ from pyvcs.merge.table.named_rows import (
     TableKey,
     cells_of,
     key_of_table,
+    picker,
     text_of,
 )
 from pyvcs.merge.table.saved_form import in_one_form
@@ -36,7 +39,6 @@ from pyvcs.merge.values.match_records import (
     Matches,
     Pair,
     Record,
-    aligned,
     match_records,
 )
 from pyvcs.merge.values.selector import Selector, fits, is_pattern, literal, name_in, step_for
@@ -56,7 +58,7 @@ class _Version:
         blank = table.dialect.delimiter + b" \r\n"
         self.lines = [line for line, row in self.body.items() if row.lstrip(blank)]
         self.key = [table.names.index(name) for name in key if name in table.names]
-        self.split = cache(partial(_split, table))
+        self.split = cache(partial(cells_of, table))
 
     def row(self, line: int) -> bytes:
         return self.body.get(line, self.table.header)
@@ -88,22 +90,9 @@ class _Version:
     def records(self, *columns: Sequence[Any]) -> dict[int, Record]:
         """Return the rows for `match_records`, given the columns for each field of a `Record`."""
         rows = list(map(self.split, map(self.body.__getitem__, self.lines)))
-        keys, selected, others = (map(_picker(each), rows) for each in columns)
+        keys, selected, others = (map(picker(each), rows) for each in columns)
         records = map(Record, [key if any(key) else None for key in keys], selected, others)
         return dict(zip(self.lines, records, strict=True))
-
-
-def _split(table: KeyedTable, row: bytes) -> Cells:
-    cells = row.rstrip(b"\r\n").split(table.dialect.delimiter)
-    is_simple = len(cells) == len(table.columns) and b'"' not in row  # Most rows are.
-    return tuple(cells) if is_simple else cells_of(table, row)
-
-
-def _picker(columns: Sequence[int]) -> Callable[[Cells], Cells]:
-    """Return a function that returns some cells of a row."""
-    if len(columns) > 1:
-        return itemgetter(*columns)
-    return itemgetter(slice(columns[0], columns[0] + 1) if columns else slice(0))
 
 
 class TableComparison:
@@ -131,9 +120,7 @@ class TableComparison:
         self._key = found._replace(is_declared=key.is_declared and found.is_declared)
         self._origins = RowOrigins(old, new, self._key)
         self._has_both = bool(old and new)
-        self._old_columns = {index: index for index in range(len(after.names)) if self._has_both}
-        if self._has_both and before.names != after.names:
-            self._old_columns = self._origins.columns
+        self._old_columns = self._origins.columns if self._has_both else {}
         old_names = {after.names[n]: before.names[o] for n, o in self._old_columns.items()}
         self._old_key = tuple(
             name if name in before.names else old_names.get(name, name) for name in found.columns
@@ -153,24 +140,14 @@ class TableComparison:
 
     @cached_property
     def _columns(self) -> list[Pair]:
-        """A column under another name is the old one only if it keeps most values."""
-        old, new = self._old, self._new
-
-        def is_same(before: int, after: int) -> bool:
-            if old.columns[before] == new.columns[after]:
-                return True
-            rows = self._as_in_blame.items()
-            kept = [plain(old.cells(o)[before]) == plain(new.cells(n)[after]) for n, o in rows]
-            return 2 * kept.count(True) > len(kept)
-
-        pairs = {n: o for n, o in self._old_columns.items() if is_same(o, n)}
-        return aligned(range(len(old.columns)), range(len(new.columns)), pairs)
+        old, new = range(len(self._old.columns)), range(len(self._new.columns))
+        return aligned(old, new, self._old_columns)
 
     @cached_property
     def _matches(self) -> Matches:
         if not self._has_both:
             return Matches({})
-        if not self._selectors:
+        if not any(each.steps for each in self._selectors):
             return Matches(self._as_in_blame)
         shared = [(o, n) for o, n in self._columns if o is not None and n is not None]
         key = [(o, n) for o, n in shared if self._new.table.names[n] in self._key.columns]
@@ -184,6 +161,13 @@ class TableComparison:
         parts = key, selected, [pair for pair in shared if pair not in known]
         old = self._old.records(*([o for o, _ in part] for part in parts))
         new = self._new.records(*([n for _, n in part] for part in parts))
+        # `match_records` follows keys that have lost zeros, but no others that were respelled.
+        gone = {each.key for each in old.values()}.difference(each.key for each in new.values())
+        if len(gone) > 1 and any(self._plain(cell) == cell for each in gone for cell in each or ()):
+            for line in self._as_in_blame.keys() - self._origins.guessed():
+                olds, news = self._old.cells(was := self._as_in_blame[line]), self._new.cells(line)
+                if was in old and all(gist(olds[o]) == gist(news[n]) for o, n in key):
+                    new[line] = new[line]._replace(key=old[was].key)
         return match_records(old, new, kind, cache(self._plain))
 
     def _plain(self, cell: Hashable) -> bytes:
@@ -260,7 +244,8 @@ class TableComparison:
             before = ABSENT if old is None else text_of(old)
             after = ABSENT if new is None else text_of(new)
             pointer = f"{self._pointer(row)}/{self._step(column)}"
-            yield Change(pointer, before, after, self._records(row), (row, column), is_edit=is_edit)
+            found = pointer, before, after, self._records(row), (row, column)
+            yield Change(*found, is_edit=is_edit, address=(row[1], column[1]))
 
     def _column_changes(self, columns: list[Pair]) -> Iterator[Change]:
         """Yield the columns that were added, removed or renamed. Their values are their names."""
@@ -330,6 +315,12 @@ class TableComparison:
             raise CannotWrite("the versions are not tables of one form")
         if old.has_as_row(new.columns) or new.has_as_row(old.columns):
             raise CannotWrite("the header of one version is a row of the other")
+        if self._has_two_encodings and not all(str(each.before).isascii() for each in changes):
+            texts, pages = in_one_encoding([old.text, new.text])
+            if pages[1]:  # The old letters need UTF-8 again.
+                same = self._key, self._rules, self._selectors
+                recoded = TableComparison(old.text, texts[1], *same, is_reversed=self._is_reversed)
+                return recoded.without(changes)
         places = {change.place for change in changes}
         columns = {column for row, column in places if row is None}
         layout = [each for each in self._columns if each[0 if each in columns else 1] is not None]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from pathlib import Path
 
 import pytest
@@ -44,6 +45,26 @@ def test_a_second_byte_order_mark_is_part_of_a_name() -> None:
     assert compare_tables(header + b"x,y,a,1\n", header + b"x,y,a,2\n", ["id"])
 
 
+def test_stat_counts_rows_but_not_their_moves(tmp_path: Path) -> None:
+    header, *rows = codes(30).replace("r7,007,1", "r7,007,2").splitlines(keepends=True)
+    terminal = edited(tmp_path, codes(30), "".join([header, *reversed(rows), "new,,\n"]))
+    assert "2 insertions(+), 1 deletion(-)" in terminal.run("diff", "--stat").out
+    assert "30 insertions(+)" in terminal.run("diff", "--stat", "--text").out
+
+
+def test_json_marks_the_respelled_cells(tmp_path: Path) -> None:
+    old, new = "day,v\n2026-03-01,2.50\n2026-03-02,4.10\n", "day;v\n01.03.2026;2,5\n02.03.2026;5\n"
+    [file] = json.loads(edited(tmp_path, old, new).run("diff", "--json").out)
+    marks = [(change["after"], change["respelled"]) for change in file["changes"]]
+    assert marks == [("01.03.2026", True), ("2,5", True), ("02.03.2026", True), ("5", False)]
+
+
+def test_a_new_encoding_takes_one_line(tmp_path: Path) -> None:
+    terminal = edited(tmp_path, "id,town\na,Köln\nb,Ulm\n", "")
+    (tmp_path / "t.csv").write_bytes("id,town\na,Köln\nb,Hof\n".encode("cp1252"))
+    assert changes(terminal, "diff") == ['~ encoding "UTF-8" -> "cp1252"', "~ b town: Ulm -> Hof"]
+
+
 def test_text_gives_lines(tmp_path: Path) -> None:
     assert "+a,ash,4|" in diff(tmp_path, BASE.replace("1", "4"), "--text")
 
@@ -72,10 +93,9 @@ def test_a_column_that_changed_in_most_rows_buries_no_other_change(
     new = codes(12, stripped=12, header=header).replace("r7,7,1", "r7,7,4").replace("r9,", "new,")
     terminal = edited(tmp_path, codes(12, header=header), new)
     expected = [
-        "~ column code changed in 11 of 11 rows, such as r0: 000 -> 0",
+        "~ column code changed in 12 of 12 rows, such as r0: 000 -> 0",
         f"~ r7 {header.split(',')[-1]}: 1 -> 4",
-        f"- r9 code: 009, {header.split(',')[-1]}: 1",
-        f"+ new code: 9, {header.split(',')[-1]}: 1",
+        "~ r9 id: r9 -> new",
     ]
     assert changes(terminal, "diff") == expected
     terminal.run("commit", "-am", "save")
@@ -181,13 +201,13 @@ def test_a_sparse_new_column_takes_one_line(tmp_path: Path) -> None:
     assert len(changes(edited(tmp_path, codes(30), new), "diff")) == 2
 
 
-@pytest.mark.parametrize(("name", "lines"), [("team", ["~ c0 n: 1 -> 2"]), ("id", None)])
+@pytest.mark.parametrize(("name", "row"), [("team", "c0"), ("id", '""')])
 def test_a_column_with_blanks_is_a_key_only_by_its_name(
-    tmp_path: Path, name: str, lines: list[str] | None
+    tmp_path: Path, name: str, row: str
 ) -> None:
     old = f"{name},code,n\n,c0,1\n" + "".join(f"t{n},c{n},1\n" for n in range(1, 30))
     printed = changes(edited(tmp_path, old, old.replace("c0,1", "c0,2")), "diff")
-    assert printed == (lines or ['- "" code: c0, n: 1', '+ "" code: c0, n: 2'])
+    assert printed == [f"~ {row} n: 1 -> 2"]
 
 
 def test_patches_and_hooks_get_each_row_of_a_changed_column(tmp_path: Path) -> None:
@@ -220,7 +240,11 @@ def test_a_declared_key_comes_before_a_guess(tmp_path: Path, key: str, row: str)
 
 @pytest.mark.parametrize(
     ("old", "new", "line"),
-    [(",", ";", "+id;name;price"), ("2", "2,50", "+b,box,2,50"), ("price", "price ", '"price "')],
+    [
+        (",", ";", 'separator "," -> ";"'),
+        ("2", "2,50", "+b,box,2,50"),
+        ("price", "price ", '"price "'),
+    ],
     ids=["another delimiter", "a cell too many", "a space in the header"],
 )
 def test_an_edit_hides_no_damage(tmp_path: Path, old: str, new: str, line: str) -> None:

@@ -1,4 +1,4 @@
-"""Restore, stage or commit only the values at some pointers.
+"""Restore, stage or commit only the values at some pointers, or restore only a spelling.
 
 To restore is to undo the selected changes in your file. To stage is the same thing backwards: it
 undoes them on the way from your file to the staged one.
@@ -6,13 +6,14 @@ undoes them on the way from your file to the staged one.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from functools import partial
 
 from pyvcs.conflicts.open_conflicts import check_no_markers
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.errors import InvalidDocument, Refused, Usage
+from pyvcs.merge.file_format import format_of
 from pyvcs.merge.values.compare import Selection, compare
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import file_at
@@ -22,6 +23,7 @@ from pyvcs.paths.path_text import in_quotes, path_argument
 from pyvcs.queries.commit_files import find_entry
 from pyvcs.queries.diff import FileDiff, diff_commits, diff_of_change
 from pyvcs.queries.pathspec import Pathspec
+from pyvcs.queries.spelling import repaired
 from pyvcs.queries.value_diff import in_both_versions, select_values
 from pyvcs.queries.worktree_diff import diff_worktree
 from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
@@ -33,10 +35,11 @@ from pyvcs.worktree.held_files import check_not_held
 
 
 def restore_values(
-    replica: Replica, paths: Sequence[bytes], pointers: Sequence[str], source: Oid
+    replica: Replica, paths: Sequence[bytes], pointers: Sequence[str] | None, source: Oid
 ) -> dict[Restored, int]:
     """Give some values in your files what they have in `source`, and return how many changed.
 
+    If `pointers` is None, these are the cells that a spreadsheet has respelled.
     Raises the errors of `select_values` and `Selection.undone`, and then changes no file.
     """
     with transaction(replica, "restore") as tx:
@@ -44,15 +47,31 @@ def restore_values(
         for path in set(filter(None, paths)).difference(file.path for file in edited):
             if find_entry(replica, source, path) is None:
                 raise unknown_path(path)
-        selections = _select(replica, edited, pointers, paths, source, is_reversed=False)
-        check_not_held(tx.refs.held, selections)
+        if pointers is None:
+            contents = dict(_with_old_spelling(replica, edited))
+        else:
+            selections = _select(replica, edited, pointers, paths, source, is_reversed=False)
+            contents = {path: (s.undone(), len(s.changes)) for path, s in selections.items()}
+        check_not_held(tx.refs.held, contents)
         files = PlannedFiles(replica)
-        for path, selection in selections.items():
-            files.write(path, selection.undone())
+        for path, (content, _) in contents.items():
+            files.write(path, content)
         scan, update = WorktreeScan(replica, tx.refs.index), files.plan_update()
         tx.commit(tx.refs, command_text("restore", paths), update)
     replaced = describe_replaced(scan, update.old_files, files.changes)
-    return {file: len(selections[file.path].changes) for file in replaced}
+    return {file: contents[file.path][1] for file in replaced}
+
+
+def _with_old_spelling(
+    replica: Replica, edited: Iterable[FileDiff]
+) -> Iterator[tuple[bytes, tuple[bytes, int]]]:
+    for file in edited:
+        if file.is_edited_table():
+            check_no_markers(replica, file.path, file.new())
+            if (result := repaired(replica, [file]))[0] != file.new():
+                yield file.path, result
+        elif file.word == "modified" and format_of(file.path) == "table":
+            replica.warn(f"skipped {in_quotes(file.path)}: it is empty, too large, or in UTF-16")
 
 
 def chosen_values(

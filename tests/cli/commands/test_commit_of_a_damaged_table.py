@@ -7,8 +7,8 @@ from random import Random
 
 import pytest
 
-from pyvcs.cli.reports.damaged_tables import MAX_KEPT_EDITS
-from pyvcs.merge.display.damaged_columns import MAX_SAMPLE_ROWS, damaged_columns
+import pyvcs
+from pyvcs.merge.display.respelled_cells import MAX_SAMPLE_ROWS, may_be_damaged
 from support.counted_work import counted_calls
 from support.terminals.terminal import Terminal
 
@@ -53,8 +53,8 @@ DAMAGE = {
 def test_the_hint_puts_the_cells_back_and_keeps_other_edits(tmp_path, what) -> None:
     old, new, count = DAMAGE[what]
     ann, done = commit(tmp_path, table(old), table(new, note="new"))
-    assert f" t.csv: only the spelling changed in {count} cells of column zip, such" in done.out
-    assert "also undoes" not in done.err
+    assert f" t.csv: only the spelling changed in {count} cells of zip, such" in done.err
+    assert len(done.err.splitlines()) == 1
     follow_the_hint(ann, done.err)
     assert ann.read("t.csv") == table(old, note="new")
 
@@ -68,7 +68,7 @@ def test_the_hint_works_for_any_name(tmp_path, title) -> None:
 
 
 def test_the_hint_works_for_a_table_in_the_encoding_of_excel(tmp_path) -> None:
-    ann, old = Terminal.init(tmp_path), table(["008", "012"], "Größe").encode("cp1252")
+    ann, old = Terminal.init(tmp_path), table(["018", "012"], "Größe").encode("cp1252")
     ann.commit("start", {"t.csv": old})
     follow_the_hint(ann, ann.commit("save", {"t.csv": old.replace(b",0", b",")}).err)
     assert (tmp_path / "t.csv").read_bytes() == old
@@ -81,11 +81,6 @@ def test_one_command_repairs_all_columns_of_a_table(tmp_path) -> None:
     assert ann.read("t.csv") == old
 
 
-def test_the_hint_counts_the_edits_that_it_would_undo(tmp_path) -> None:
-    _, done = commit(tmp_path, table(["008", "012", "710"]), table(["8", "12", "999"]))
-    assert "it also undoes 1 real edit there" in done.err
-
-
 @pytest.mark.parametrize("zeros", ["", "00"], ids=["same keys", "damaged keys"])
 def test_the_hints_keep_a_real_edit_in_a_damaged_column(tmp_path, zeros) -> None:
     def members(zeros: str, zips: list[str]) -> str:
@@ -94,16 +89,63 @@ def test_the_hints_keep_a_real_edit_in_a_damaged_column(tmp_path, zeros) -> None
 
     old = members(zeros, ["01067", "04109", "06108", "20095"])
     ann, done = commit(tmp_path, old, members("", ["1067", "4109", "6108", "99999"]))
-    assert "it also undoes 1 real edit there" in done.err
     follow_the_hint(ann, done.err)
     assert ann.read("t.csv") == old.replace("20095", "99999")
 
 
-@pytest.mark.parametrize("count", [MAX_KEPT_EDITS, MAX_KEPT_EDITS + 1])
-def test_too_many_real_edits_are_only_counted(tmp_path, count) -> None:
-    _, done = commit(tmp_path, table(["008"] * 60), table(["8"] * (60 - count) + ["9"] * count))
-    assert f"it also undoes {count} real edits there" in done.err
-    assert ("pyvcs restore" in done.err) == (count == MAX_KEPT_EDITS)
+def test_the_hint_keeps_a_later_correction(tmp_path) -> None:
+    ann, done = commit(tmp_path, table(["8"] * 12), table(["16.0"] + ["8.0"] * 11))
+    ann.commit("later", {"t.csv": table(["12", "9"] + ["8.0"] * 10)})
+    follow_the_hint(ann, done.err)
+    assert ann.read("t.csv") == table(["12", "9"] + ["8"] * 10)
+
+
+def test_one_lost_letter_is_enough(tmp_path) -> None:
+    old = table(["Łask"] + ["Ulm"] * 20)
+    ann, done = commit(tmp_path, old, old.replace("Ł", "?"))
+    follow_the_hint(ann, done.err)
+    assert ann.read("t.csv") == old
+
+
+@pytest.mark.slow
+def test_after_a_merge_the_hint_repairs_the_rows_of_both_sides(tmp_path) -> None:
+    ann, _ = commit(tmp_path, "id,zip,n\n", "id,zip,n\na,001,1\nb,002,1\n")
+    ann.run("switch", "-c", "side")
+    ann.commit("theirs", {"t.csv": "id,zip,n\na,001,2\nb,002,1\nc,003,1\n"})
+    ann.run("switch", "main")
+    ann.commit("ours", {"t.csv": "id,zip,n\nd,004,1\na,001,3\nb,002,1\n"})
+    assert ann.type_line("pyvcs merge side").code == 1
+    wanted = "id,zip,n\nd,004,1\na,001,2\nb,002,1\nc,003,1\n"
+    ann.write("t.csv", wanted.replace("00", ""))
+    follow_the_hint(ann, ann.run("commit", "--no-edit").err)
+    assert ann.read("t.csv") == wanted
+
+
+def test_restore_repairs_all_tables_and_names_what_it_leaves(tmp_path) -> None:
+    ann = Terminal.init(tmp_path)
+    ann.commit("start", {"t.csv": table(["008", "012"]), "a/u.csv": table(["01", "02"]), "n": "07"})
+    for path, text in {
+        "t.csv": table(["8", "13"]),
+        "a/u.csv": table(["1", "02"]),
+        "n": "7",
+    }.items():
+        ann.write(path, text)
+    done = ann.run("restore", "--spelling")
+    assert done.out.startswith("restored 1 value in t.csv")
+    assert "a/u.csv: left 1 cell that may have been edited: zip on line 2" in done.err
+    assert [*map(ann.read, ["t.csv", "a/u.csv", "n"])] == [
+        table(["008", "13"]),
+        table(["1", "02"]),
+        "7",
+    ]
+    assert "Nothing to restore" in ann.run("restore", "--spelling", "t.csv").err
+
+
+def test_the_library_reverts_a_spelling(tmp_path) -> None:
+    ann, _ = commit(tmp_path, table(["008", "012"]), table(["8", "12"], note="new"))
+    with pyvcs.Repository.open(tmp_path) as repository:
+        repository.revert("HEAD", spelling=True)
+    assert ann.read("t.csv") == table(["008", "012"], note="new")
 
 
 def test_the_hint_includes_single_cells_only_if_they_have_the_same_damage(
@@ -113,7 +155,7 @@ def test_the_hint_includes_single_cells_only_if_they_have_the_same_damage(
     old = f"id,code,continent,capital\n{rows}NAM,NA,AF,windhoek\n"
     wanted = old.replace("windhoek", "Windhoek")
     ann, done = commit(tmp_path, old, wanted.replace(",NA,", ",,"))
-    assert "in 1 cell of column code, such as NAM" in done.out
+    assert "in 13 cells of code, continent, such as NA" in done.err
     follow_the_hint(ann, done.err)
     assert ann.read("t.csv") == wanted
 
@@ -134,7 +176,7 @@ EDITS = {
     "a few of many": (["008"] * 40, ["8"] * 9 + ["008"] * 31),
     "a repair": (["8", "12"], ["008", "012"]),
     "cleared by a person": (["to do"] * 12, [""] * 12),
-    "mostly new values": (["008"] * 40, ["8"] * 10 + ["9"] * 30),
+    "new values": (["008"] * 40, ["9"] * 40),
 }
 
 
@@ -157,9 +199,8 @@ def test_a_large_table_is_compared_in_full_only_if_a_sample_shows_damage() -> No
     count = 2 * MAX_SAMPLE_ROWS
     old = table(["008"] * count).encode()
     with counted_calls() as calls:
-        assert damaged_columns(old, table(["9"] * count).encode()) == []
-    assert calls["compare_tables"] == 1
+        assert not may_be_damaged(old, table(["9"] * count).encode(), ())
+    assert calls["cells_of"] <= 2 * MAX_SAMPLE_ROWS
     header, *rows = table(["8"] * count).encode().splitlines(keepends=True)
     Random(0).shuffle(rows)
-    [column] = damaged_columns(old, header + b"".join(rows))
-    assert column.row_count == count
+    assert may_be_damaged(old, header + b"".join(rows), ())

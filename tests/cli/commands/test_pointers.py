@@ -55,7 +55,7 @@ def test_diff_shows_dropped_quotes(ann) -> None:
 def test_diff_as_json_lists_cells_and_no_sort(ann) -> None:
     [file] = json.loads(ann.run("diff", "--json").out)
     cell = {"pointer": "/b/zip", "before": "012", "after": "12", "column": "zip"}
-    assert file["changes"][0] == cell | {"records": [{"id": "b"}]}
+    assert file["changes"][0] == cell | {"records": [{"id": "b"}], "respelled": True}
     assert [each["pointer"] for each in file["changes"]] == ["/b/zip", "/b/town", "/a/zip", "/c"]
     ann.write("t.csv", "id,zip,town\nb,012,Rye\na,008,Ayr\n")
     assert json.loads(ann.run("diff", "--json").out)[0]["changes"] == []

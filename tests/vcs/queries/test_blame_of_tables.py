@@ -323,6 +323,22 @@ def logged(twins: Twins, name: str, pointer: str) -> list[str]:
     return [twins.name_of(change.commit) for change in changes]
 
 
+def test_a_column_in_the_position_of_a_removed_one_has_no_history() -> None:
+    twins = Twins()
+    commit(twins, "old", [], BASE)
+    commit(twins, "new", ["old"], "id,name,price|a,ash,7|b,box,2|c,elm,9|")
+    assert logged(twins, "new", "/a/price") == logged(twins, "new", "/b/price") == ["new"]
+    assert set(writers(twins, "new", "/*/price").values()) == {"new"}
+    assert set(writers(twins, "new", "/*/name").values()) == {"old"}
+
+
+def test_a_row_keeps_its_history_if_its_key_is_respelled() -> None:
+    twins = Twins()
+    commit(twins, "old", [], "day,n|2020-04-01,1|2020-04-02,2|")
+    commit(twins, "new", ["old"], "day,n|02.04.2020,5|01.04.2020,1|")
+    assert logged(twins, "new", "/02.04.2020/n") == ["new", "old"]
+
+
 @pytest.mark.parametrize("how", SAVED)
 def test_saving_a_table_in_another_form_writes_no_cell(how: str) -> None:
     text, encoding = SAVED[how]

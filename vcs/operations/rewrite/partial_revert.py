@@ -1,4 +1,4 @@
-"""Choose the part of a commit that a revert undoes: some files, or some values.
+"""Choose the part of a commit that a revert undoes: some files, some values, or a respelling.
 
 Idea.        A revert merges the way from a commit back to its parent. For a part, that way ends at
              the commit's own tree, with only this part as the parent had it.
@@ -12,7 +12,7 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import NamedTuple, Protocol
 
-from pyvcs.errors import PathUnknown, Refused
+from pyvcs.errors import PathUnknown, Refused, Usage
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.merge.documents.json_file import plain_value
 from pyvcs.merge.json.value import ABSENT
@@ -39,6 +39,7 @@ from pyvcs.paths.tree_paths import with_folders
 from pyvcs.queries.concurrent_edits import ValueChange, as_last_edit
 from pyvcs.queries.diff import FileDiff, diff_commits, with_renames
 from pyvcs.queries.pathspec import Pathspec, parse_pathspec
+from pyvcs.queries.spelling import repaired, tables_of_commit
 from pyvcs.queries.value_diff import in_both_versions, select_values
 from pyvcs.replica import Replica
 
@@ -160,6 +161,33 @@ class Values:
 
 
 @dataclass(frozen=True, slots=True)
+class Spelling:
+    """What a spreadsheet has respelled, in some tables or in all. All parents of a merge count."""
+
+    files: Files | None = None
+
+    @property
+    def name(self) -> str:
+        """The paths."""
+        return f"the spelling of {self.files.name if self.files else 'its tables'}"
+
+    def undo(
+        self, replica: Replica, overlay: OverlayStore, commit: Oid, parent: Oid | None, _tip: Oid, /
+    ) -> Undo:
+        """Return the tables with their old spelling. Raises PathUnknown if all still have it."""
+        files = self.files or Files([b""])
+        paths = {file.path for file in files.changed(replica, commit, parent)}
+        contents: dict[bytes, File | None] = {}
+        for versions in tables_of_commit(replica, commit):
+            file = versions[0]
+            if file.path in paths and (content := repaired(replica, versions)[0]) != file.new():
+                contents |= _with_content(overlay, file, content, ()).changes
+        if not contents:
+            raise PathUnknown(f"{commit.short()} didn't change {self.name}")
+        return Undo(contents, [Place(path, "/ (spelling)") for path in contents])
+
+
+@dataclass(frozen=True, slots=True)
 class Value:
     """The change of one value, with plain numbers."""
 
@@ -192,6 +220,15 @@ class Value:
             f"{commit.short()} didn't make this change of {self.name}",
             python="pass a commit and its change as `history` or `changes` returns them",
         )
+
+
+def selected_part(files: Files | None, pointers: Sequence[str], *, spelling: bool) -> Part | None:
+    """Return what the options of a revert select, or None for the whole commit."""
+    if spelling and pointers:
+        raise Usage("a revert takes either the spelling or a pointer", hint="leave one of them out")
+    if spelling:
+        return Spelling(files)
+    return Values(pointers, files) if pointers else files
 
 
 def _with_content(

@@ -45,7 +45,7 @@ def table_changes(file: FileDiff) -> Json:
     """Return the changes of a file in the form of `diff_json`, or None if they need lines."""
     if file.before and file.after:
         diff = file.table_changes()
-        return diff_json(diff) if diff else None
+        return diff_json(diff) if diff and not diff.form else None
     return _added_or_deleted(file)
 
 
@@ -60,7 +60,7 @@ def diff_json(diff: TableDiff) -> Json:
     columns = list(new_names | old_names)
     rows = _first_rows(diff.rows, width=len(columns))
     listed = {cell.column for row in rows if row.sign == "~" for cell in row.cells}
-    line_ends = list(_changed_line_ends(old, new))
+    line_ends = list(_changed_line_ends(diff))
     return {
         **({"line_ends": {"changed": len(line_ends), **line_ends[0]}} if line_ends else {}),
         "columns": [
@@ -88,18 +88,17 @@ def dropped_json(rows: Iterable[DroppedCells]) -> Json:
     ]
 
 
-def _changed_line_ends(old: KeyedTable, new: KeyedTable) -> Iterator[dict[str, Json]]:
+def _changed_line_ends(diff: TableDiff) -> Iterator[dict[str, Json]]:
     """Yield the cells whose lines end in another way now. Their values don't show that."""
-    titles = dict(zip(new.columns, new.names, strict=True))
-    for name, row in new.rows.items():
-        old_row = old.rows.get(name, row)
-        if old_row == row or b'"' not in row:  # Only a quoted cell has lines.
+    titles = dict(zip(diff.new.columns, diff.new.names, strict=True))
+    for row in diff.rewritten:
+        if b'"' not in row.after:  # Only a quoted cell has lines.
             continue
-        old_cells = old.cells(old_row)
-        for column, cell in new.cells(row).items():
+        old_cells = diff.old.cells(row.before)
+        for column, cell in diff.new.cells(row.after).items():
             before, after = _line_ends(old_cells.get(column, b"")), _line_ends(cell)
             if before and after and before != after:
-                key: Json = [_text(part) for part in name.key]
+                key: Json = [_text(part) for part in row.key]
                 yield {"column": titles[column], "key": key, "before": before, "after": after}
 
 

@@ -1,0 +1,121 @@
+"""Find the cells of a table that a program has respelled when it saved the file.
+
+Idea.        A program treats a whole column alike. It takes a person to change `007` but not
+             `008`, or to swap the day and the month of one date.
+Invariant.   A cell is in doubt, and not respelled, if its row may be a new one.
+Not handled. An edit that has the same bytes as damage.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter, defaultdict
+from collections.abc import Hashable, Sequence
+from itertools import compress, filterfalse, islice, product, starmap
+from operator import eq, ne
+
+from pyvcs.merge.display.respelling import LETTERS, MISREAD, Way, respellings, traits
+from pyvcs.merge.display.table_pair import TablePair, key_of_pair
+from pyvcs.merge.table.encodings import in_one_encoding
+from pyvcs.merge.table.keyed_table import KeyedTable
+
+MAX_SAMPLE_ROWS = 2_000
+"""Enough that the samples of 100,000 rows still overlap after a sort."""
+
+MIN_EVIDENT_ROWS = 10
+MIN_CHANGED_PER_SPARED = 5
+"""After the damage, someone may have retyped a few cells."""
+
+_ALSO_BY_HAND = frozenset({"missing", "truth", "year"})
+"""People make such changes, too, so it takes two of them to suspect a program."""
+
+_DIGIT = re.compile(rb"[1-8]|(?<=\d)0")
+
+type Respelled = tuple[bytes, bytes]
+"""The old and the new text of a cell."""
+
+
+class Respellings:
+    r"""The respelled `cells` of a table, by their new column and row, and those `in_doubt`.
+
+    A merge has several `parents`. A text that any of them had in that cell is no damage.
+
+    >>> Respellings([b"id,zip\na,008\nb,012\n"], b"id,zip\na,8\nb,13\n").cells
+    {1: {0: (b'008', b'8')}}
+    """
+
+    def __init__(self, parents: Sequence[bytes], text: bytes, key: Sequence[str] = ()) -> None:
+        self.texts, self.code_pages = in_one_encoding([*parents, text])
+        *olds, self.table = (KeyedTable(each, header_with=key) for each in self.texts)
+        self.pairs = [TablePair(old, self.table, key_of_pair(old, self.table, key)) for old in olds]
+        self.cells: dict[int, dict[int, Respelled]] = {}
+        self.in_doubt: set[tuple[int, int]] = set()
+        changes: defaultdict[int, dict[int, Respelled]] = defaultdict(dict)
+        kept: defaultdict[int, dict[int, bytes]] = defaultdict(dict)
+        for pair in reversed(self.pairs):
+            _collect(pair, changes, kept)
+        kinds = Counter(respellings(*x)[0][0] for cells in changes.values() for x in cells.values())
+        rare = {kind for kind in _ALSO_BY_HAND if kinds[kind] < 2}
+        guessed = {n for pair in self.pairs for n in pair.guessed()}
+        for c in sorted(changes):
+            cells = {n: cell for n, cell in sorted(changes[c].items()) if n not in kept[c]}
+            unusual = _unusual(Counter(cells.values()), Counter(kept[c].values()), rare)
+            left = {n for n, cell in cells.items() if n in guessed or cell in unusual}
+            self.in_doubt.update((n, c) for n in left)
+            if found := {n: cell for n, cell in cells.items() if n not in left}:
+                self.cells[c] = found
+
+    def is_evident(self) -> bool:
+        """Return whether letters were lost, or many rows or most have a respelled cell."""
+        count = len(set().union(*self.cells.values()))
+        if count >= MIN_EVIDENT_ROWS or (count > 1 and 2 * count > len(self.table.body)):
+            return True
+        return any(not old.isascii() for each in self.cells.values() for old, _ in each.values())
+
+
+def may_be_damaged(before: bytes, after: bytes, key: Sequence[str]) -> bool:
+    """Return whether a sample of the changed rows has respelled cells. Every commit asks this."""
+    old, new = (KeyedTable(text, header_with=key) for text in (before, after))
+    gone, added = filterfalse(set(new.body).__contains__, old.body), set(new.body) - set(old.body)
+    before = old.header + b"".join(islice(gone, MAX_SAMPLE_ROWS))
+    after = new.header + b"".join(islice(filter(added.__contains__, new.body), MAX_SAMPLE_ROWS))
+    return bool(Respellings([before], after, key).cells)
+
+
+def shape(cell: bytes) -> bytes:
+    """Return a cell with nines for its digits, except for a leading zero."""
+    return _DIGIT.sub(b"9", cell)
+
+
+def _collect(
+    pair: TablePair, changes: dict[int, dict[int, Respelled]], kept: dict[int, dict[int, bytes]]
+) -> None:
+    """Add the cells that may be respelled, and those that are the same, by column and row."""
+    olds = [pair.split_old(pair.old.body[o]) for o in pair.rows.values()]
+    news = [pair.split_new(pair.new.body[n]) for n in pair.rows]
+    for c, old_column in pair.columns.items():
+        before, after = [row[old_column] for row in olds], [row[c] for row in news]
+        kept[c].update(compress(zip(pair.rows, after, strict=True), map(eq, before, after)))
+        changed = compress(zip(pair.rows, before, after, strict=True), map(ne, before, after))
+        changes[c].update({n: (a, b) for n, a, b in changed if respellings(a, b)})
+
+
+def _unusual(cells: Counter[Respelled], kept: Counter[bytes], rare: set[str]) -> set[Respelled]:
+    """Return the changes that the rest of their column, or of the table, doesn't confirm."""
+    spared: Counter[Hashable] = Counter()
+    for text, count in kept.items() if cells else ():
+        spared.update(dict.fromkeys([*traits(text), shape(text)], count))
+    lost = (traits(old) - traits(new) or frozenset([shape(old)]) for old, new in cells)
+    signs = {cell: (each, respellings(*cell)) for cell, each in zip(cells, lost, strict=True)}
+    votes: Counter[Hashable] = Counter()
+    for (lost_traits, ways), count in Counter(map(signs.__getitem__, cells.elements())).items():
+        votes.update(dict.fromkeys([*lost_traits, *product(lost_traits, ways)], count))
+
+    def is_usual(trait: Hashable, way: Way) -> bool:
+        is_majority = len(way) == 1 or 2 * votes[trait, way] > votes[trait]
+        is_widespread = votes[trait] >= MIN_CHANGED_PER_SPARED * spared[trait]
+        # Those two affect only some cells, and nobody types them.
+        return way in (LETTERS, MISREAD) or (is_majority and is_widespread and way[0] not in rare)
+
+    usual = {sign for sign in set(signs.values()) if any(starmap(is_usual, product(*sign)))}
+    return {cell for cell in cells if signs[cell] not in usual}

@@ -1,0 +1,70 @@
+"""Find and undo what a spreadsheet has respelled in a changed table."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from pyvcs.errors import CannotWrite, Refused
+from pyvcs.merge.display.respelled_cells import Respellings, may_be_damaged
+from pyvcs.merge.table.named_rows import NamedRows
+from pyvcs.merge.values.spelling import Repair
+from pyvcs.objects.oid import Oid
+from pyvcs.paths.path_text import path_text, printable
+from pyvcs.queries.diff import FileDiff, diff_commits, with_renames
+from pyvcs.replica import Replica
+
+MAX_LISTED_CELLS = 5
+
+
+def tables_of_commit(replica: Replica, commit: Oid) -> list[list[FileDiff]]:
+    """Return each table that the author of a commit has edited, against each parent that has it."""
+    stored = replica.store.commit(commit)
+    parents = stored.parents[:1] if stored.is_merged_save else stored.parents
+    sides = [{f.path: f for f in with_renames(diff_commits(replica, p, commit))} for p in parents]
+    paths = set.intersection(*map(set, sides)) if sides else set()
+    tables = ([side[p] for side in sides if side[p].is_edited_table()] for p in sorted(paths))
+    return list(filter(None, tables))
+
+
+def _respellings(versions: Sequence[FileDiff]) -> Respellings:
+    return Respellings([f.old() for f in versions], versions[0].new(), versions[0].declared_key())
+
+
+def damage_in(versions: Sequence[FileDiff]) -> Respellings | None:
+    """Return the respelled cells of a table, or quickly None if a file shows no damage."""
+    tables = filter(FileDiff.is_edited_table, versions)
+    is_suspect = any(may_be_damaged(f.old(), f.new(), f.declared_key()) for f in tables)
+    return _respellings(versions) if is_suspect else None
+
+
+def respelled_addresses(file: FileDiff) -> set[tuple[int, int]]:
+    """Return the line and the column of each respelled cell in the new version of any file."""
+    if not (found := damage_in([file])):
+        return set()
+    lines = NamedRows(found.table, ()).lines
+    return {(lines[n], c) for c, cells in found.cells.items() for n in cells}
+
+
+def repaired(replica: Replica, versions: Sequence[FileDiff]) -> tuple[bytes, int]:
+    """Return a table with its old spelling, and how many cells that changes. Warns of others."""
+    path, found = path_text(versions[0].path), _respellings(versions)
+    try:
+        repair = Repair(found)
+    except CannotWrite as error:
+        problem = f"{path} can't get its old separator back: {error.args[0]}"
+        raise Refused(problem, hint="save it with that separator, and try again") from None
+    for cells, what in (
+        (found.in_doubt, "left {} that may have been edited"),
+        (
+            repair.unrepaired - found.in_doubt,
+            "the spreadsheet's spelling remains in {} that you added or edited",
+        ),
+    ):
+        if cells:
+            rows = NamedRows(found.table, ())
+            lines, listed = rows.lines, sorted(cells)[:MAX_LISTED_CELLS]
+            names = ", ".join(f"{rows.columns[c]} on line {lines[n]}" for n, c in listed)
+            count = "1 cell" if len(cells) == 1 else f"{len(cells):,} cells"
+            more = ", ..." if len(cells) > len(listed) else ""
+            replica.warn(f"{path}: {what.format(count)}: {printable(names)}{more}")
+    return repair.content, sum(map(len, found.cells.values()))
