@@ -5,6 +5,7 @@ Start with waiting_list.py, which lists the guards. A guard is a function that t
 
     private_changes.py    ignored edits, pasted secrets, and copies (ignored_copies.py)
     unguarded_files.py    new files, while an ignore file is not in force
+    lost_zeros.py         tables that a spreadsheet has damaged
     released_paths.py     what you have named in `add`, so that a watcher sends it
     accepted_links.py     commits a symlink that has replaced files, once you name it
     vanished_content.py   the files that an accident may have destroyed
