@@ -27,6 +27,8 @@ from pyvcs.merge.table.named_rows import NamedRows, text_of
 from pyvcs.merge.table.preamble import index_of_name
 from pyvcs.merge.text.lines import decode_text
 
+_WRITTEN_PLAINLY = frozenset({str, int, date, time, datetime})
+
 
 def data_format(path: bytes, rules: FileRules, content: bytes) -> str | None:
     """Return the format of a table or document, even if it merges as text, or else None."""
@@ -97,7 +99,7 @@ class CheckedData:
             raise InvalidDocument(f"the table has no column {steps[-1]!r}")
 
     def _find(self, steps: tuple[str, ...]) -> Iterator[tuple[Path, Any]]:
-        if steps[-2:-1] == ("*",) and re.fullmatch("[A-Za-z_-]+", steps[-1]):  # four times as fast
+        if steps[-2:-1] == ("*",) and re.fullmatch("[^*.0-9][^*.]*", steps[-1]):  # a fast path
             for path, found in self._find(steps[:-2]):
                 for step, record in _members(found):
                     if isinstance(record, dict) and steps[-1] in record:
@@ -151,7 +153,7 @@ def _field(record: Any, field: str) -> str:
 
 
 def _text(value: Any) -> str:
-    if type(value) in (str, int, date, time, datetime):
+    if type(value) in _WRITTEN_PLAINLY:
         return str(value)
     if isinstance(value, dict | list):
         return str(sorted((step, _text(member)) for step, member in members_of(value)))
