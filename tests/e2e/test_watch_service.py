@@ -317,7 +317,6 @@ def test_the_first_of_several_machines_gets_a_service_while_the_others_are_off(
     )
     assert done.code == 0, done
     assert "bb:notes\tnever seen" in done.err
-    os.utime(notes / ".pyvcs/watcher-alive", (0, 0))  # A new watcher counts as just called.
     wait_until(lambda: "no other machine answers" in desktop.read("shown"), "a notification")
 
 

@@ -1,11 +1,11 @@
 """`Summary`: whether the watcher of a machine holds files back or has stopped.
 
-Idea.        A replica that has had trouble writes a summary of itself, with a version that it
-             increases at each change. All replicas pass on the newest summaries that they have, so
-             a hub or a third machine connects two that never meet. A machine repeats its trouble
-             once a day, and a summary that is a week old, by the listener's own clock, is ignored.
+Idea.        A replica whose watcher commits, or has trouble, writes a summary of itself, with a
+             version that it increases at each change, and once an hour as a sign of life. All
+             replicas pass on the newest summaries that they have, so a hub or a third machine
+             connects two that never meet. Trouble is ignored after a week, by the listener's clock.
 Invariant.   Only a higher version replaces a summary, so an exchange without news writes nothing.
-             Silence is no alarm: a machine that is off can't be told from one that nobody can call.
+             A summary without a name stands for a machine that nobody should expect to hear from.
 
 operations/remotes/other_machines.py has the functions that send and receive summaries, and says
 when to call them.
@@ -31,10 +31,8 @@ MAX_MACHINES = 200
 MAX_NAME = 40
 MAX_NUMBER = 2**53
 
-_REPEAT_MS = 24 * 60 * 60 * 1000
+REPEAT_MS = 60 * 60 * 1000
 _MIN_CORRECTION_MS = 60 * 1000
-_MAX_KEPT_MS = 4 * MAX_AGE_MS
-"""A summary is kept after it has expired, or it would count as new if someone passed it on late."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,6 +45,8 @@ class Summary:
     version: int = 0
     heard_ms: int = 0
     """When this version arrived here. It is never sent."""
+    is_paused: bool = False
+    """Whether it runs, but counts as stopped because it sends nothing."""
 
     @property
     def is_alarm(self) -> bool:
@@ -65,7 +65,8 @@ class Summary:
         >>> Summary("nas", held=2, has_stopped=True).trouble
         'the watcher on nas has stopped and holds back 2 files'
         """
-        facts = ["has stopped"] if self.has_stopped else []
+        stop = "is paused or can't send" if self.is_paused else "has stopped"
+        facts = [stop] if self.has_stopped else []
         if self.held:
             facts.append("holds back 1 file" if self.held == 1 else f"holds back {self.held} files")
         return f"the watcher on {self.shown_name} {' and '.join(facts)}"
@@ -96,9 +97,8 @@ def recent(known: Summaries, now_ms: int) -> Summaries:
 def with_own(known: Summaries, own_id: ReplicaId, own: Summary, now_ms: int) -> Summaries:
     """Return `known` with a new version of our `own` summary, if one is due."""
     old = known.get(own_id, Summary())
-    is_same = (old.held, old.has_stopped) == (own.held, own.has_stopped)
-    is_current = old.name == own.name and old.is_within(_REPEAT_MS, now_ms)
-    if is_same and (is_current or not own.is_alarm):
+    is_same = replace(old, version=0, heard_ms=0) == own
+    if is_same and (old.is_within(REPEAT_MS, now_ms) or own == Summary()):
         return known
     version = min(max(old.version + 1, now_ms), MAX_NUMBER)  # The time helps if `old` was lost.
     return {**known, own_id: replace(own, version=version, heard_ms=now_ms)}
@@ -106,7 +106,8 @@ def with_own(known: Summaries, own_id: ReplicaId, own: Summary, now_ms: int) -> 
 
 def with_heard(known: Summaries, own_id: ReplicaId, heard: Summaries, now_ms: int) -> Summaries:
     """Return `known` with what is newer in `heard`. `with_own` corrects what it says about us."""
-    kept = {key: each for key, each in known.items() if each.is_within(_MAX_KEPT_MS, now_ms)}
+    # An expired one is a machine's last contact, and would count as new if it came again.
+    kept = dict(known if len(known) < MAX_MACHINES - 1 else recent(known, now_ms))
     for key, new in heard.items():
         old = kept.get(key, Summary())
         # Two copies of a disk have the same id, and would correct each other without a break.
@@ -118,12 +119,11 @@ def with_heard(known: Summaries, own_id: ReplicaId, heard: Summaries, now_ms: in
 
 
 def without_alarms(known: Summaries, names: Collection[str], now_ms: int) -> Summaries:
-    """Return `known` with a next version that says that all is well on the named machines."""
-    folded = {name.casefold() for name in names}  # as in the names of hosts
+    """Return `known` with a next version that forgets the machines of these lower-case names."""
     return {**known} | {
         key: Summary(version=min(each.version + 1, MAX_NUMBER), heard_ms=now_ms)
         for key, each in known.items()
-        if each.is_alarm and each.shown_name.casefold() in folded
+        if (each.name or each.is_alarm) and each.shown_name.casefold() in names
     }
 
 
@@ -143,6 +143,7 @@ def decode_summaries(received: bytes) -> Summaries:
 
 def _fields(each: Summary) -> dict[str, Any]:
     state = {"held": each.held, "stopped": each.has_stopped}
+    state |= {"paused": True} if each.is_paused else {}
     return {"name": each.name, "version": each.version, **state}
 
 
@@ -150,7 +151,8 @@ def _summary(fields: dict[str, Any], heard_ms: int = 0) -> Summary:
     held, version = fields["held"], fields["version"]
     if not all(type(number) is int and 0 <= number <= MAX_NUMBER for number in (held, version)):
         raise ValueError("a number of a summary is out of range")
-    return Summary(plain_name(fields["name"]), held, fields["stopped"] is True, version, heard_ms)
+    has_stopped, is_paused = fields["stopped"] is True, fields.get("paused") is True
+    return Summary(plain_name(fields["name"]), held, has_stopped, version, heard_ms, is_paused)
 
 
 def _to_json(known: Summaries) -> dict[str, Any]:

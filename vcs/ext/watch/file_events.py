@@ -61,7 +61,6 @@ class FileEvents(events.FileSystemEventHandler):
         self._own_folder = os.fsdecode(RepositoryLocation.of_worktree(self._root).folder) + os.sep
         self._observer = Observer()
         self._written = Event()
-        self._lost_track = Event()
         self._folder_events: deque[events.FileSystemEvent] = deque()
         self._has_new_folder = False
         """Whether a folder that isn't ignored was created since we began to listen."""
@@ -78,7 +77,7 @@ class FileEvents(events.FileSystemEventHandler):
 
     def is_quiet(self, now_ms: int) -> bool:
         """Return whether the last scan is recent, and nothing hints at a change since then."""
-        has_event = self._written.is_set() or self._lost_track.is_set() or self._folder_events
+        has_event = self._written.is_set() or self._folder_events
         if has_event or not (self._is_listening and self._is_scan_recent(now_ms)):
             return False
         try:
@@ -141,7 +140,7 @@ class FileEvents(events.FileSystemEventHandler):
                 self._has_new_folder |= not is_ignored
             elif self._has_new_folder or not is_ignored:
                 return True
-        return self._lost_track.is_set()
+        return False
 
     def close(self) -> None:
         """Stop listening."""
@@ -152,9 +151,7 @@ class FileEvents(events.FileSystemEventHandler):
         """Note a write, in watchdog's thread. A checkout moves files out of our own folder."""
         paths = _paths_of(event)
         if not all(path.startswith(self._own_folder) for path in paths):
-            if isinstance(event, events.EventsLostEvent):
-                self._lost_track.set()
-            elif isinstance(event, _FOLDER_EVENTS):
+            if isinstance(event, (events.EventsLostEvent, *_FOLDER_EVENTS)):
                 self._folder_events.append(event)
             self._quiet.written.update(map(os.path.dirname, paths))
             if not self._written.is_set():
@@ -168,7 +165,7 @@ class FileEvents(events.FileSystemEventHandler):
         """
         match record.args:
             case (bytes(path), OSError()) if os.fsdecode(path).startswith(self._root + os.sep):
-                self._lost_track.set()
+                self._folder_events.append(events.EventsLostEvent(self._root))
                 return False
         return True
 
@@ -177,7 +174,6 @@ class FileEvents(events.FileSystemEventHandler):
 
     def _listen(self, mounts: tuple[Mount, ...]) -> None:
         self.close()
-        self._lost_track.clear()
         self._folder_events.clear()
         self._has_new_folder = False
         self._observer = Observer()

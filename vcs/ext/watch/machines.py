@@ -16,15 +16,17 @@ from contextlib import closing
 from pyvcs.errors import ConnectionLost, NotARepository, PyvcsError, Refused
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.remotes.settings import find_remote
+from pyvcs.operations.remotes.tracking import has_unsent_commits
 from pyvcs.replica import Replica
 from pyvcs.state.remote import Remote, Ssh, parse_remote
 from pyvcs.state.remote_state import RemoteState
+from pyvcs.state.watcher import WATCHER
 from pyvcs.sync.connect import preview, probe
 from pyvcs.sync.connection import ConnectOptions
 from pyvcs.sync.peer.allowed_peers import peer_addresses
 from pyvcs.sync.peer.failures import is_refusal, join_command
 from pyvcs.sync.peer.own_address import is_this_folder, is_this_host, is_this_path
-from pyvcs.sync.peer.peers import PeerStore, add_peer
+from pyvcs.sync.peer.peers import PeerStore, add_peer, commits_since
 from pyvcs.sync.peer.transports.pipe import KeptPipes
 from pyvcs.sync.protocol.peer_list import check_address
 from pyvcs.sync.transfer.merge_refs import heads_of, unrelated
@@ -180,3 +182,11 @@ def is_machine(replica: Replica, remote: Remote) -> bool:
 def has_machines(replica: Replica) -> bool:
     """Return whether any peer is such a machine."""
     return any(is_machine(replica, parse_remote(each)) for each in peer_addresses(replica))
+
+
+def is_ahead_of_all_peers(replica: Replica) -> bool:
+    """Return whether we have peers, and have neither sent our commits, nor had them fetched."""
+    calls, peers = WATCHER.read(replica.backend).calls.values(), peer_addresses(replica)
+    if not (peers and all(commits_since(replica, call.heads) for call in calls)):
+        return False
+    return all(has_unsent_commits(replica, address) for address in peers)

@@ -28,6 +28,7 @@ from pyvcs.operations.remotes.other_machines import alarms
 from pyvcs.paths.path_text import path_text, printable, some_of, some_paths
 from pyvcs.replica import Replica
 from pyvcs.state.watcher import WATCHER
+from pyvcs.sync.peer.contacts import silence_warnings
 
 _MAX_DELAY_SECONDS = 60.0
 """How long a problem must last to be reported, because most outages end by themselves."""
@@ -68,9 +69,9 @@ class Notifier:
         problems = dict(problems)
         items = {"commit": _texts(waiting)}
         with suppress(PyvcsError, OSError):  # A damaged repository must not hide the other topics.
-            others = alarms(replica)
-            items["machine"] = [each.trouble for each in others]
-            problems["machine"] = [each.sentence for each in others]
+            others, silent = alarms(replica), silence_warnings(replica)
+            items["machine"] = [*(each.trouble for each in others), *silent]
+            problems["machine"] = [*(each.sentence for each in others), *silent]
             paths = _conflict_paths(replica)
             items["conflict"] = _texts(paths)
             problems["conflict"] = _conflict_lines(paths)

@@ -20,11 +20,11 @@ _TITLE = "# These changes are only on this machine\n\npyvcs removes this note wh
 
 
 def write_waiting_note(replica: Replica, waiting: Skipped, warnings: Sequence[str]) -> None:
-    """Bring the note up to date, or remove it if no path is `waiting`. Raises OSError."""
+    """Bring the note up to date, or remove it if there is nothing to say. Raises OSError."""
     lines = [f"- {path_text(path)}: {why.value}" for path, why in sorted(waiting.items())]
     lines += ["", "## What to do", "", *(f"- {warning}" for warning in warnings)]
     worktree = replica.worktree
-    is_wanted = waiting and git_top(os.fsdecode(worktree.root)) is None
+    is_wanted = (waiting or warnings) and git_top(os.fsdecode(worktree.root)) is None
     text = "\n".join([_TITLE, *map(printable, lines), ""]).encode() if is_wanted else None
     if worktree.read(WAITING_NOTE) == text:
         return

@@ -43,15 +43,20 @@ MIN_STOP_MS = 2 * 60 * 1000
 def own_summary(replica: Replica) -> Summary:
     """Return how the watcher of this replica is now, without a version."""
     watcher = read_watcher(replica.backend, replica.directory)
-    has_died = watcher.was_killed or watcher.failure is not None
-    if not (watcher.is_running or watcher.is_continuous or has_died):
+    if not watcher.has_run:
         return Summary()
+    has_died = watcher.was_killed or watcher.failure is not None
     stopped_ms = watcher.stopped_ms
     stays_stopped = stopped_ms is not None and replica.now_ms() - stopped_ms >= MIN_STOP_MS
     replica.reload_config()  # A line or a server may have opened it long before a new name.
     name = plain_name(name_for_peers(replica.config))
-    fails_to_send = watcher.is_blocked and replica.may_send
-    return Summary(name, len(watcher.skipped), has_died or stays_stopped or fails_to_send)
+    is_blocked = watcher.is_blocked and replica.may_send
+    has_stopped = has_died or stays_stopped or is_blocked
+    is_paused = is_blocked and watcher.is_running
+    own = Summary(name, len(watcher.skipped), has_stopped, is_paused=is_paused)
+    if own.is_alarm and (watcher.is_running or watcher.is_continuous or has_died):
+        return own
+    return Summary(name if watcher.commits else "")  # A host that only pulls has no edits to miss.
 
 
 def summaries_to_send(replica: Replica) -> bytes:
@@ -81,9 +86,9 @@ def alarms(replica: Replica) -> list[Summary]:
 
 
 def withdraw_alarms(replica: Replica, names: Collection[str]) -> bool:
-    """End the alarms of the named machines everywhere, and return whether there were any.
+    """Forget the named machines and their alarms everywhere, and return whether there were any.
 
-    A machine that still takes part raises its own again.
+    A machine that still takes part comes back.
     """
     return _update(replica, lambda known: without_alarms(known, names, replica.now_ms()))
 

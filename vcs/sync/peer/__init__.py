@@ -9,6 +9,7 @@
     peers.py          keeps the list of other peers, which travels with each sync
     allowed_peers.py  decides which of those we may contact
     own_address.py    tells which of those is our own folder
+    contacts.py       says when we have last heard of each machine
     failures.py       explains why a call to one has failed
 
 A repository on this disk gets the same requests as a distant one, so both pass the same checks.

@@ -15,8 +15,9 @@ from random import Random
 import pytest
 
 from pyvcs.ext.watch.gossip import Gossip, SyncAttempt
+from pyvcs.ext.watch.notifier import Notifier
 from pyvcs.ext.watch.service import Service
-from pyvcs.replica import Replica
+from pyvcs.replica import Replica, wall_clock_ms
 from pyvcs.state.remote import Remote
 from pyvcs.sync.peer.transports.pipe import KeptPipes
 from pyvcs.sync.report import SyncReport
@@ -116,8 +117,9 @@ def test_status_shows_no_error_for_a_laptop_that_calls(tmp_path: Path) -> None:
         once(laptop, *LIST[:2])
         once(laptop)
         said = desktop.run("status", check=False).out
-    assert "Can't reach laptop:notes; that is fine if it connects" in said
+    assert "Last contact with laptop at" in said
     assert "Never reached" not in said
+    assert "never seen" not in desktop.run("peers", check=False).out
 
 
 def test_status_says_when_a_laptop_has_last_called_and_what_it_lacks(tmp_path: Path) -> None:
@@ -126,8 +128,7 @@ def test_status_says_when_a_laptop_has_last_called_and_what_it_lacks(tmp_path: P
         wait_until(lambda: "255" in desktop.run("peers", check=False).out, "a call")
         assert "Never reached laptop:notes" in desktop.run("status").out  # It may be mistyped.
         once(laptop, *LIST[:2])
-    os.utime(desktop.folder / ".pyvcs/watcher-alive", (0, 0))  # The laptop has long been asleep.
-    last_call = r"(?m)^Another machine last connected at 2[-\d :]+"
+    last_call = r"(?m)^Last contact with laptop at 2[-\d :]+"
     assert re.search(f"{last_call}$", desktop.run("status").out)
     desktop.write("new.md", "new\n")
     once(desktop)
@@ -271,13 +272,36 @@ def test_a_conflict_from_joining_names_both_machines(tmp_path: Path) -> None:
 def test_a_machine_that_is_called_is_not_alone(tmp_path: Path) -> None:
     desktop, laptop = machine(tmp_path, "desktop"), machine(tmp_path, "laptop", "off")
     once(desktop, *LIST)
-    once(laptop, *LIST)
     with watching(desktop):
-        wait_until(lambda: "is running" in desktop.run("status").out, "the watcher")
-        os.utime(desktop.folder / ".pyvcs/watcher-alive", (0, 0))
         wait_until(lambda: "no other machine" in desktop.run("status").out, "the problem")
-        once(laptop)
+        once(laptop, *LIST)
         wait_until(lambda: "waiting" not in desktop.run("status").out, "its end")
+
+
+def test_a_machine_that_is_off_is_reported_only_after_three_days(tmp_path: Path) -> None:
+    desktop, laptop = machine(tmp_path, "desktop"), machine(tmp_path, "laptop")
+    (tmp_path / "alias").symlink_to("desktop")
+    once(desktop, "alias:notes", "laptop:notes")
+    desktop.run("config", "user.machine", "desktop")  # Our ssh passes on the caller's settings.
+    once(laptop, "alias:notes", "laptop:notes")
+    assert re.findall(r"Last contact with (\S+)", laptop.run("status").out) == ["desktop"]
+    (tmp_path / "desktop/off").touch()
+    laptop.write(".pyvcs/hooks/notify", "#!/bin/sh\necho $@ $(cat) >> ../told\n")
+    (laptop.folder / ".pyvcs/hooks/notify").chmod(0o755)
+    laptop.write("../told", "")
+    with watching(laptop):
+        wait_until(lambda: "no other machine" in laptop.run("status").out, "a failed call")
+        laptop.write(".env", "")  # This later problem shows that the usual delay has passed.
+        wait_until(lambda: "commit begin" in laptop.read("../told"), "a notification")
+    replica = Replica.open(laptop.folder)
+    for days, topics in (2.9, ["commit"]), (3.1, ["commit", "machine"]):
+        replica.now_ms = lambda days=days: wall_clock_ms() + int(days * 24 * 60 * 60 * 1000)
+        notifier = Notifier(replica, every=0)
+        notifier.poll(replica, {"sync": []})
+        notifier.wait()
+        assert re.findall(r"(?m)^\w+", laptop.read("../told")) == topics
+    laptop.run(*laptop.read("../told").split("`")[-2].split()[1:])
+    assert "desktop" not in laptop.run("status").out
 
 
 def test_a_backup_over_ssh_may_be_empty_but_not_off(tmp_path: Path) -> None:

@@ -10,7 +10,7 @@ import sys
 import time
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from random import Random
 
@@ -21,7 +21,7 @@ from pyvcs.ext.watch import gossip, watch
 from pyvcs.operations.remotes.other_machines import alarms
 from pyvcs.replica import Replica
 from pyvcs.state.remote_state import recorded_states
-from pyvcs.state.watcher import ALIVE_KEY, WATCHER
+from pyvcs.state.watcher import WATCHER, Call
 from pyvcs.sync.peer.peers import list_peers
 from support.real_release import unpack_release
 from support.replication.servers import new_token, serving
@@ -327,11 +327,15 @@ def test_a_machine_that_nobody_can_call_says_that_it_holds_a_file(there: Termina
 @pytest.mark.parametrize("cause", ["vanished files", "pre-push"])
 def test_a_watcher_that_cannot_send_counts_as_stopped(there: Terminal, cause: str) -> None:
     def stops() -> list[bool]:
-        return [each.has_stopped for each in alarms(Replica.open(there.folder))]
+        return [
+            each.has_stopped and "is paused" in each.trouble
+            for each in alarms(Replica.open(there.folder))
+        ]
 
     there.commit("more", {f"many/{number}": f"note {number}\n" for number in range(40)})
     here = clone(there)
     hook, many = here.folder / ".pyvcs/hooks/pre-push", here.folder / "many"
+    note = here.folder / "pyvcs-not-synced.md"
     with resting(here):
         if cause == "pre-push":
             here.write(".pyvcs/hooks/pre-push", "#!/bin/sh\n")
@@ -343,8 +347,9 @@ def test_a_watcher_that_cannot_send_counts_as_stopped(there: Terminal, cause: st
         if cause == "pre-push":
             hook.unlink()
         else:
+            wait_until(note.exists, "the note")
             here.folder.with_name("away").rename(many)
-        wait_until(lambda: not stops(), "its end")
+        wait_until(lambda: not (stops() or note.exists()), "its end")
 
 
 def test_a_single_round_ends_a_warning_and_logs_in_again_only_for_that(there: Terminal) -> None:
@@ -354,7 +359,7 @@ def test_a_single_round_ends_a_warning_and_logs_in_again_only_for_that(there: Te
         return len(logins(there)) - before
 
     here = clone(there)
-    here.run("sync")
+    here.run("watch", "--once", "--every=0.01")  # The first one introduces this machine.
     usual = count_logins_of_a_round()
     with resting(here):
         here.write("id_rsa", "a private key\n")
@@ -454,7 +459,8 @@ def test_only_a_machine_that_can_call_us_and_has_never_answered_is_retried_rarel
     if has_answered:
         here.run("sync", "nas:there")
     if is_called:
-        here.write(f".pyvcs/{ALIVE_KEY}", "")
+        calls = {"laptop": Call(0, ())}
+        WATCHER.update(Replica.open(here.folder).backend, lambda old: replace(old, calls=calls))
     there.folder.with_name("nas.off").touch()
     minutes = 0
 

@@ -16,7 +16,8 @@ NOTE = "pyvcs-not-synced.md"
 
 def write_note(ann: Terminal, *paths: bytes) -> None:
     with Replica.open(ann.folder) as replica:
-        write_waiting_note(replica, dict.fromkeys(paths, SkipReason.SECRET), ["ignore it"])
+        warnings = ["ignore it" for _ in paths]
+        write_waiting_note(replica, dict.fromkeys(paths, SkipReason.SECRET), warnings)
 
 
 def test_no_commit_takes_the_note_and_it_goes_when_nothing_waits(tmp_path: Path) -> None:

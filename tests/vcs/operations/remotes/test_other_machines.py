@@ -29,6 +29,7 @@ from pyvcs.state.machine_summaries import (
     Summary,
     encode_summaries,
 )
+from pyvcs.sync.peer.contacts import last_contacts, silence_warnings
 from pyvcs.worktree.skipped import SkipReason
 from support.terminals.terminal import Terminal
 
@@ -88,8 +89,26 @@ def test_an_alarm_and_its_end_pass_through_a_hub_whatever_the_clocks_say(machine
     assert laptop.alarms() == []
 
 
-def test_machines_without_trouble_send_and_store_nothing(machines):
-    machines[0].run_round()
+def test_a_hub_passes_on_when_a_machine_was_last_there(machines):
+    desktop, hub, laptop = machines
+    desktop.run_round()
+    for is_on in [True] * 4 + [False] * 40:
+        for each in machines:
+            each.ahead_ms += DAY_MS
+        if is_on:
+            meet(desktop, hub)
+    meet(hub, laptop)
+    (contact,) = last_contacts(hub.replica)
+    assert (contact.name, (hub.replica.now_ms() - contact.time_ms) // DAY_MS) == ("desktop", 40)
+    assert len(silence_warnings(hub.replica)) == 1
+    meet(*machines)
+    assert [each.name for each in last_contacts(laptop.replica)] == ["desktop"]
+    assert silence_warnings(hub.replica) == silence_warnings(laptop.replica) == []
+
+
+def test_machines_that_neither_commit_nor_have_trouble_send_and_store_nothing(machines):
+    machines[0].reporter.record_running(machines[0].replica)
+    machines[0].reporter.record_round([], commits=False)
     assert not meet(*machines)
     assert summaries_to_send(machines[0].replica) == b""
     assert not any(each.replica.backend.read(SUMMARIES.key) for each in machines)
