@@ -20,6 +20,8 @@ _SAVED_WORD = re.compile(rb"[?-\xff]+")
 
 def in_utf8(texts: Versions[bytes]) -> Versions[bytes]:
     """Convert each version whose encoding is proven by words that it shares with one in UTF-8."""
+    if all(map(is_utf8, texts)):
+        return texts
     words = {word for text in filter(is_utf8, texts) for word in _WORD.findall(text.decode())}
     known = {word for word in words if not word.isascii()}
 
