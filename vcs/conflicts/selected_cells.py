@@ -33,6 +33,8 @@ from pyvcs.worktree.marked_files import unmarked_content
 type Columns = frozenset[int]
 """The selected columns in which the sides of a row differ."""
 
+type _Steps = tuple[str, ...]
+
 
 class CellValue(bytes):
     """JSON text that resolves one cell. Plain bytes would be its whole row."""
@@ -136,6 +138,7 @@ class SelectedConflicts:
         self._tables = {file: _Table(files, conflict) for file, conflict in by_file.items()}
         self._files = files
         self._whole = set(() if pointers else conflicts)
+        self._wider: dict[bytes, OpenConflict] = {}
         self.cells: dict[OpenConflict, Columns] = {}
         self.unfit = [pointer for pointer in pointers if not self._select(conflicts, pointer)]
         for conflict, columns in list(self.cells.items()):
@@ -149,14 +152,16 @@ class SelectedConflicts:
         steps = Selector.parse(pointer).steps
         # A conflict about the order of a list may have other conflicts inside it.
         exact = [c for c in conflicts if c.pointer is not None and literal(c.pointer) == pointer]
-        spellings = cache(partial(_with_plain_steps, self._files, pointer=pointer))
+        done = {conflict.path for conflict in exact}
+        remaining_steps = cache(partial(_remaining_steps, self._files, steps))
         whole, wider, cells = list(exact), list[OpenConflict](), {}
-        for conflict in () if exact else conflicts:
+        for conflict in (each for each in conflicts if each.path not in done):
             if conflict.pointer is not None:
-                names = split_pointer(conflict.pointer)
-                for each in spellings(conflict.path):
-                    if all(map(fits, each, names, strict=False)):
-                        (whole if len(each) <= len(names) else wider).append(conflict)
+                names = tuple(split_pointer(conflict.pointer))
+                for depth in range(len(names) + 1):
+                    for rest in remaining_steps(conflict.path).get(names[:depth], ()):
+                        if all(map(fits, rest, names[depth:], strict=False)):
+                            (whole if depth + len(rest) <= len(names) else wider).append(conflict)
             elif (table := self._tables.get(conflict.file)) and len(steps) <= 2:
                 fitting = table.fitting_rows(conflict.hunk, steps[0] if steps else "*")
                 if len(steps) < 2 and any(fitting):
@@ -168,9 +173,15 @@ class SelectedConflicts:
                         wider.append(conflict)
         if wider and not (whole or cells):
             raise _only_as_a_whole(wider[0])
+        self._wider |= {conflict.path: conflict for conflict in wider}
         self._whole.update(whole)
         self.cells |= cells
         return bool(whole or cells)
+
+    def check_not_wider(self, path: bytes) -> None:
+        """Raise Refused if a pointer leads into a conflict of this file that can't be divided."""
+        if path in self._wider:
+            raise _only_as_a_whole(self._wider[path])
 
     def check_whole(self) -> None:
         """Raise Usage if a row has cells in conflict that are not selected."""
@@ -214,17 +225,16 @@ def _unmarked(files: PlannedFiles, path: bytes) -> bytes:
     return unmarked_content(replica.store, replica.worktree, path, content) or b""
 
 
-def _with_plain_steps(files: PlannedFiles, path: bytes, pointer: str) -> set[tuple[str, ...]]:
-    """Return the steps of a pointer, also with the index of each record that it names by its id."""
-    steps = Selector.parse(pointer).steps
-    found = {steps}
+def _remaining_steps(files: PlannedFiles, steps: _Steps, path: bytes) -> dict[_Steps, set[_Steps]]:
+    """Map the values that some first steps lead to, as by a record's id, to the steps after them."""
+    found: dict[_Steps, set[_Steps]] = {(): {steps}}
     with suppress(InvalidDocument):
         rules = rules_of_file(files.replica, files.commit, path)
         document = compare(path, None, _unmarked(files, path), rules)
         for depth in range(1, len(steps) + 1):  # The value itself may be missing.
             is_any = steps[depth - 1] == "*"
             for value in () if is_any else document.find(Selector(steps[:depth])) or ():
-                found.add(Selector.parse(literal(value.pointer)).steps + steps[depth:])
+                found.setdefault(tuple(split_pointer(value.pointer)), set()).add(steps[depth:])
     return found
 
 
