@@ -10,11 +10,13 @@ tests/laws/test_states.py crosses every command with every state.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Iterable
 
 from pyvcs.errors import Refused, WouldOverwrite
+from pyvcs.merge.file_format import BY_VALUE, format_of
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.store.tree_files import Changes, File
+from pyvcs.objects.store.tree_files import Changes, Difference, File
 from pyvcs.paths.path_text import some_in_quotes
 from pyvcs.refs.ref import Refs
 from pyvcs.refs.removals import changed
@@ -22,6 +24,9 @@ from pyvcs.refs.stage import staged_files, unstaged_by
 from pyvcs.worktree.changes import version_of
 from pyvcs.worktree.held_files import check_not_held
 from pyvcs.worktree.worktree import Worktree
+
+MAX_COMPARED_BYTES = 8 << 20
+"""The largest staged file whose changes are compared with those on disk, for a warning."""
 
 _WAIT_FOR_A_MERGE = frozenset(
     ("cherry-pick", "filter", "merge", "rebase", "revert", "stash", "stash pop", "sync --reset")
@@ -108,3 +113,26 @@ def only_staged(worktree: Worktree, versions: Changes) -> list[bytes]:
     return sorted(
         path for path, file in versions.items() if file and not is_in_worktree(path, file)
     )
+
+
+def is_in_file(store: ObjectStore, worktree: Worktree, change: Difference) -> bool:
+    """Return whether a file has all of a staged change. It may have further edits."""
+    path, before, after = change
+    entry = worktree.look(path)
+    if not (after and entry) or worktree.with_mode(entry, after.mode).mode is not after.mode:
+        return False
+    base = store.blob_up_to(before.oid, MAX_COMPARED_BYTES) if before else b""
+    staged = store.blob_up_to(after.oid, MAX_COMPARED_BYTES)
+    if base is None or staged is None or entry.stat.size > MAX_COMPARED_BYTES:
+        return False
+    now = worktree.content(entry)
+    # A merge would have a conflict between neighbouring lines. In a document, lines prove nothing.
+    if format_of(path) not in BY_VALUE:
+        old, wanted, new = (Counter(text.splitlines()) for text in (base, staged, now))
+        has_lines = wanted != old and wanted - old <= new - old and old - wanted <= old - new
+        if has_lines or format_of(path) != "table":
+            return has_lines
+    from pyvcs.merge.file.merge_file import merge_versions  # Most commits needn't load the engine.
+
+    merged = merge_versions(path, base=base or None, ours=staged, theirs=now)
+    return merged.is_clean and merged.content == now
