@@ -29,6 +29,8 @@ class Change(NamedTuple):
     """The old and the new text, if nothing else differs, as in `"no"` and `no`."""
     is_wider: bool = False
     """Whether it is about more than was selected, like the removal of the row of a cell."""
+    is_optional: bool = False
+    """Whether it is wider, and only a `*` has led into it. Then it is not part of a selection."""
     is_guess: bool = False
     """Whether it is unclear which record of the other version it belongs to."""
     address: tuple[int | None, int | None] | None = None

@@ -1,10 +1,10 @@
-"""Compare two versions of a file by value, and take selected values from one into the other."""
+"""Compare two versions of a file by value, and undo selected changes."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Sequence
 
-from pyvcs.errors import CannotWrite, InvalidDocument, PathUnknown, Refused
+from pyvcs.errors import CannotWrite, InvalidDocument, Refused
 from pyvcs.merge.file_format import format_of, is_binary
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.rules.rules import declared_key
@@ -44,9 +44,13 @@ def compare(
             )
         declared = declared_key(path, rules)
         wanted = TableKey(tuple(declared or key), is_declared=bool(declared))
-        return TableComparison(
-            old or b"", new or b"", wanted, rules, selectors, is_reversed=is_reversed
-        )
+        try:
+            return TableComparison(
+                old or b"", new or b"", wanted, rules, selectors, is_reversed=is_reversed
+            )
+        except InvalidDocument as error:
+            problem = f"{display(path)} has no rows: {error.args[0]}"
+            raise InvalidDocument(problem, hint="save it with LF or CRLF") from None
     from pyvcs.merge.documents.read_document import parse_document
     from pyvcs.merge.values.documents import DocumentComparison
 
@@ -68,7 +72,7 @@ def compare(
 class Selection:
     """The `changes` at some `pointers` between the `versions` of a file.
 
-    `unfit` has the pointers at which neither version has a value.
+    Neither version has a value at the `unfit` pointers. A `*` has skipped the records `left_out`.
     """
 
     def __init__(self, path: bytes, versions: Comparison, pointers: Iterable[str]) -> None:
@@ -76,11 +80,13 @@ class Selection:
         found = {pointer: versions.changes(Selector.parse(pointer)) for pointer in pointers}
         self.unfit = [pointer for pointer, changes in found.items() if changes is None]
         by_place: dict[object, Change] = {}
-        for change in (change for changes in found.values() for change in changes or ()):
+        every = [change for changes in found.values() for change in changes or ()]
+        for change in (change for change in every if not change.is_optional):
             # One pointer may select a new row, and another only one of its cells.
             if change.place not in by_place or not (change.is_wider or change.is_guess):
                 by_place[change.place] = change
         self.changes = list(by_place.values())
+        self.left_out = [each.pointer for each in every if each.place not in by_place]
 
     def undone(self) -> bytes:
         """Return the later version without the changes. Raises Refused if that needs a guess."""
@@ -91,21 +97,6 @@ class Selection:
                 python="pass a list of pointers that selects it, too",
             )
         return without(self.path, self.versions, self.changes)
-
-
-def take(
-    path: bytes, pointers: Sequence[str], *, source: bytes, into: bytes, rules: FileRules
-) -> tuple[bytes, list[Change]]:
-    r"""Return `into` with the selected values of `source`, and the changes that this takes back.
-
-    >>> old, new = b"id,zip,n\na,008,1\n", b"id,zip,n\na,8,2\n"
-    >>> take(b"t.csv", ["/*/zip"], source=old, into=new, rules=FileRules())[0]
-    b'id,zip,n\na,008,2\n'
-    """
-    selection = Selection(path, compare(path, source, into, rules, selected=pointers), pointers)
-    if selection.unfit:
-        raise PathUnknown(f"{display(path)} has nothing at {on_one_line(selection.unfit[0])}")
-    return selection.undone() if selection.changes else into, selection.changes
 
 
 def without(path: bytes, versions: Comparison, changes: Collection[Change]) -> bytes:

@@ -438,8 +438,9 @@ class DocumentComparison:
             # The order of the items in a list belongs to the list.
             if top.origin and not (top.is_item and top.origin.parent is top.parent):
                 slots.insert(0, top.origin)
-            for slot in () if is_optional else slots:
-                found[slot] = self._change(slot)._replace(is_wider=bool(lone), is_guess=is_guess)
+            for slot in slots:
+                change = self._change(slot)._replace(is_wider=bool(lone), is_optional=is_optional)
+                found[slot] = change._replace(is_guess=is_guess)
         return list(found.values())
 
     def earlier(self, selector: Selector) -> Selector | None:

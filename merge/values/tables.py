@@ -113,6 +113,8 @@ class TableComparison:
     ) -> None:
         self._rules, self._selectors, self._is_reversed = rules, selectors, is_reversed
         before, after = (KeyedTable(text, header_with=key.columns) for text in (old, new))
+        before.check_line_endings()
+        after.check_line_endings()
         if before.dialect.delimiter != after.dialect.delimiter:
             old = in_one_form(Versions(old, new, old)).theirs
             before = KeyedTable(old, header_with=key.columns)
@@ -278,8 +280,8 @@ class TableComparison:
                 # An empty cell comes and goes with its column.
                 cells = self._cell_changes(row, columns)
                 in_row = [cell for cell in cells if {cell.before, cell.after} != {ABSENT, ""}]
-            elif is_part and not (is_named or is_guess):
-                continue  # A column has only the rows of both versions.
+            elif is_part and not (is_named or is_guess):  # A column has only the rows of both.
+                in_row = [self._row_change(row)._replace(is_wider=True, is_optional=True)]
             else:
                 in_row = [self._row_change(row)._replace(is_wider=is_part)]
             found += [change._replace(is_guess=True) for change in in_row] if is_guess else in_row

@@ -12,6 +12,7 @@ UNITS = {"KiB": 2**10, "MiB": 2**20}
 
 CONSTANTS = {
     "a file to merge": "merge.file_format.MAX_MERGE_BYTES",
+    "a file in which": "merge.file_format.MAX_MERGE_BYTES",
     "the nesting of a document": "merge.json.value.MAX_DEPTH",
     "a number in a document": "merge.json.value.MAX_NUMBER_LENGTH",
     "the keys that lead to one value": "merge.json.value.MAX_KEYS_LENGTH",

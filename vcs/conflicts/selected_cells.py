@@ -138,7 +138,6 @@ class SelectedConflicts:
         self._tables = {file: _Table(files, conflict) for file, conflict in by_file.items()}
         self._files = files
         self._whole = set(() if pointers else conflicts)
-        self._wider: dict[bytes, OpenConflict] = {}
         self.cells: dict[OpenConflict, Columns] = {}
         self.unfit = [pointer for pointer in pointers if not self._select(conflicts, pointer)]
         for conflict, columns in list(self.cells.items()):
@@ -152,10 +151,10 @@ class SelectedConflicts:
         steps = Selector.parse(pointer).steps
         # A conflict about the order of a list may have other conflicts inside it.
         exact = [c for c in conflicts if c.pointer is not None and literal(c.pointer) == pointer]
-        done = {conflict.path for conflict in exact}
+        exact_paths = {conflict.path for conflict in exact}
         remaining_steps = cache(partial(_remaining_steps, self._files, steps))
         whole, wider, cells = list(exact), list[OpenConflict](), {}
-        for conflict in (each for each in conflicts if each.path not in done):
+        for conflict in (each for each in conflicts if each.path not in exact_paths):
             if conflict.pointer is not None:
                 names = tuple(split_pointer(conflict.pointer))
                 for depth in range(len(names) + 1):
@@ -173,15 +172,9 @@ class SelectedConflicts:
                         wider.append(conflict)
         if wider and not (whole or cells):
             raise _only_as_a_whole(wider[0])
-        self._wider |= {conflict.path: conflict for conflict in wider}
         self._whole.update(whole)
         self.cells |= cells
         return bool(whole or cells)
-
-    def check_not_wider(self, path: bytes) -> None:
-        """Raise Refused if a pointer leads into a conflict of this file that can't be divided."""
-        if path in self._wider:
-            raise _only_as_a_whole(self._wider[path])
 
     def check_whole(self) -> None:
         """Raise Usage if a row has cells in conflict that are not selected."""
@@ -226,7 +219,7 @@ def _unmarked(files: PlannedFiles, path: bytes) -> bytes:
 
 
 def _remaining_steps(files: PlannedFiles, steps: _Steps, path: bytes) -> dict[_Steps, set[_Steps]]:
-    """Map the values that some first steps lead to, as by a record's id, to the steps after them."""
+    """Map each path that the first steps lead to, as by a record's id, to the other steps."""
     found: dict[_Steps, set[_Steps]] = {(): {steps}}
     with suppress(InvalidDocument):
         rules = rules_of_file(files.replica, files.commit, path)

@@ -123,7 +123,7 @@ def _select(
     for path in sorted(set(named).difference(file.path for file in edited)):
         # A misspelled pointer is also an error in a file that hasn't changed.
         if path and source and (same := file_at(store, store.commit(source).tree, path)):
-            read = partial(store.blob, same.oid)
-            files.append(FileDiff(path, same, same, read, read, 0, 0))
-    check = partial(check_no_markers, replica)
-    return select_values(files, pointers, named, check=check, is_reversed=is_reversed)
+            read, size = partial(store.blob, same.oid), store.blob_size(same.oid)
+            files.append(FileDiff(path, same, same, read, read, size, size))
+    check, warn = partial(check_no_markers, replica), replica.warn if is_reversed else None
+    return select_values(files, pointers, named, check=check, warn=warn, is_reversed=is_reversed)

@@ -21,6 +21,7 @@ def nothing_in_table(
     path: bytes, pointer: str, table: KeyedTable, key: Sequence[str]
 ) -> PathUnknown:
     """Return the error for such a pointer. `key` has the columns that name the rows."""
+    table.check_line_endings()  # If they hide all rows, raise that instead.
     adviser, steps = _Adviser(table, key), Selector.parse(pointer).steps
     return PathUnknown(
         f"{in_quotes(path)} has nothing at {printable(pointer)}",

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Sequence
 
-from pyvcs.errors import PathUnknown, Usage
-from pyvcs.merge.file_format import format_of
+from pyvcs.errors import InvalidDocument, PathUnknown, Usage
+from pyvcs.merge.file_format import MAX_MERGE_BYTES, format_of
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.rules.rules import declared_key
 from pyvcs.merge.values.compare import Selection, compare
-from pyvcs.merge.values.selector import Selector
-from pyvcs.paths.path_text import in_quotes, path_argument, printable
+from pyvcs.merge.values.selector import Selector, literal
+from pyvcs.paths.path_text import in_quotes, path_argument, printable, some_of
 from pyvcs.queries.diff import FileDiff
 
 
@@ -21,19 +21,23 @@ def select_values(
     *,
     rules: Callable[[FileDiff], FileRules] = FileDiff.rules,
     check: Callable[[bytes, bytes], None] | None = None,
+    warn: Callable[[str], None] | None = None,
     is_reversed: bool = False,
 ) -> dict[bytes, Selection]:
     """Return the changes at `pointers`, by path. With `is_reversed`, from new to old.
 
     A file that is no document or table is skipped, unless it is `named`. Raises PathUnknown if a
     pointer fits none of the other files, and InvalidDocument if one can't be read. `check` gets
-    each path and its new content first.
+    each path and its new content first. `warn` is told of the records that are left out.
     """
     for pointer in pointers:  # Even if no file has changed, it has to be a pointer.
         Selector.parse(pointer)
     selections, by_path = {}, {}
     for file in files:
         if file.path in named or _has_values(file):
+            if max(file.size_before, file.size_after) > MAX_MERGE_BYTES:
+                problem = f"{in_quotes(file.path)} is over {MAX_MERGE_BYTES >> 20} MiB"
+                raise InvalidDocument(problem, hint="a pointer needs a smaller file, so split it")
             old, new = file.old() if file.before else None, file.new() if file.after else None
             if check:
                 check(file.path, new or b"")
@@ -42,8 +46,11 @@ def select_values(
             versions = compare(
                 file.path, old, new, rules(file), selected=pointers, is_reversed=is_reversed
             )
-            selections[file.path] = Selection(file.path, versions, pointers)
+            selections[file.path] = selection = Selection(file.path, versions, pointers)
             by_path[file.path] = file
+            if warn and (left := [*dict.fromkeys(map(literal, selection.left_out))]):
+                records = f"new or deleted records of {in_quotes(file.path)}"
+                warn(f"left out {records}: {printable(some_of(left))}; select each with --pointer")
     for pointer in pointers:
         if selections and all(pointer in each.unfit for each in selections.values()):
             file = by_path[min(selections)]

@@ -107,6 +107,84 @@ def test_add_and_commit_record_only_the_selected_values(ann) -> None:
     assert "new.csv" not in ann.run("ls-files").out
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("commit", ["commit -am x", "commit -m x", "reset"])
+@pytest.mark.parametrize(
+    ("name", "old", "new", "pointer"),
+    [
+        ("u.csv", OLD, NEW, "/b/town"),
+        ("u.csv", OLD, OLD + "d,1,Ore\nc,5,Ham\n", "/c"),
+        ("u.json", '{"a": 1, "b": 1}', '{"a": 2, "b": 2}', "/a"),
+        ("u.yaml", "a: 1\nb: 1\n", "a: 2\nb: 2\n", "/a"),
+    ],
+)
+def test_a_staged_value_that_your_file_has_is_not_lost(ann, commit, name, old, new, pointer):
+    ann.commit("more", {name: old})
+    ann.write(name, new)
+    ann.run("add", name, "--pointer", pointer)
+    assert "warning" not in ann.run(*commit.split()).err
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("name", "old", "staged", "now", "is_lost"),
+    [
+        ("u.txt", "a\nb\n", "A\nb\n", "A\nB\nc\n", False),
+        ("u.txt", "a\nb\n", "b\n", "a\nb\nc\n", True),
+        ("u.txt", "a\nb\n", "b\na\n", "a\nb\nc\n", True),
+        ("u.csv", OLD, OLD.replace("012", "12"), OLD.replace("Rye", "Ely"), True),
+        ("u.yaml", "a: 1\n", "# why\na: 1\n", "a: 2\n", True),
+        (
+            "u.yml",
+            "a:\n n: 1\nb:\n n: 1\n",
+            "a:\n n: 2\nb:\n n: 1\n",
+            "a:\n n: 1\nb:\n n: 2\n",
+            True,
+        ),
+    ],
+)
+def test_only_a_lost_change_is_no_longer_staged(ann, name, old, staged, now, is_lost) -> None:
+    ann.commit("more", {name: old})
+    ann.write(name, staged)
+    ann.run("add", name)
+    ann.write(name, now)
+    assert ("no longer staged" in ann.run("commit", "-am", "later").err) == is_lost
+
+
+@pytest.mark.slow
+def test_add_and_commit_name_the_records_that_a_star_leaves_out(ann) -> None:
+    assert "records of 't.csv': /c;" in ann.run("add", "t.csv", "--pointer", "/*/town").err
+    old = [{"id": "a", "source": "x = 1", "outputs": []}]
+    ann.commit("notebook", {"n.ipynb": json.dumps({"cells": old})})
+    new = json.dumps({"cells": [{"id": "b", "source": "import os", "outputs": [1]}, *old]})
+    ann.write("n.ipynb", new)
+    command = "commit", "-m", "code", "n.ipynb", "--pointer", "/cells/*/source"
+    assert "records of 'n.ipynb': /cells/0;" in ann.run(*command, check=False).err
+    assert "warning" not in ann.run(*command, "--pointer", "/cells/0").err
+    assert ann.run("cat", "HEAD:n.ipynb").out == new
+
+
+@pytest.mark.parametrize("command", ["restore", "add", "diff"])
+@pytest.mark.parametrize("town", ["Ely", '"Ely\nNorth"'])
+def test_a_table_with_bare_carriage_returns_is_refused(ann, command, town) -> None:
+    ann.write("t.csv", NEW.replace("\n", "\r").replace("Ely", town).encode())
+    assert "'t.csv' has no rows: its lines" in fails(ann, f"{command} t.csv --pointer /*/zip")
+
+
+@pytest.mark.parametrize("command", ["log", "blame"])
+def test_a_history_names_bare_carriage_returns_as_the_cause(ann, command) -> None:
+    ann.commit("saved", {"u.csv": NEW.replace("\n", "\r").encode()})
+    assert "carriage return" in fails(ann, f"{command} u.csv --pointer /a/zip")
+
+
+def test_a_table_above_the_size_limit_is_refused(ann, monkeypatch) -> None:
+    monkeypatch.setattr("pyvcs.queries.value_diff.MAX_MERGE_BYTES", len(NEW) - 1)
+    assert "needs a smaller file" in fails(ann, "restore t.csv --pointer /*/zip")
+    monkeypatch.setattr("pyvcs.queries.value_diff.MAX_MERGE_BYTES", len(NEW))
+    ann.run("restore", "t.csv", "--pointer", "/*/zip")
+    assert ann.read("t.csv") == REPAIRED
+
+
 def test_add_by_pointer_stages_no_ignored_file(ann) -> None:
     ann.write(".gitignore", "local.json\n")
     ann.write("local.json", '{"a": 1, "password": "x"}')
@@ -284,6 +362,26 @@ def test_resolve_selects_fields_of_records(tmp_path) -> None:
     ann.run("resolve", "l.json", "--pointer", "/0", "--ours")
     wanted = [{"id": "x", "a": 3, "*": 2}, {"id": "y", "a": 3, "*": 1}]
     assert json.loads(ann.read("l.json")) == wanted
+
+
+@pytest.mark.slow
+def test_resolve_selects_in_each_of_several_files(tmp_path) -> None:
+    def files(table: str, tld: int) -> dict[str, str]:
+        field = json.dumps({"ZA": {"tld": tld}})
+        return {"c.csv": table, "d.json": field, "e.json": '{"ZA": 0}' if tld == 2 else field}
+
+    ann = Terminal.init(tmp_path)
+    ann.commit("base", {".pyvcs.toml": KEY, **files(BASE, 1)})
+    ann.run("switch", "-c", "topic")
+    ann.commit("theirs", files(THEIRS, 3))
+    ann.run("switch", "main")
+    ann.commit("ours", files(OURS, 2))
+    ann.run("merge", "topic", check=False)
+    assert "more than you have" in fails(ann, "resolve d.json e.json --pointer /ZA/tld --ours")
+    ann.run("resolve", "c.csv", "d.json", "--pointer", "/ZA/tld", "--theirs")
+    ann.run("resolve", ".", "--ours")
+    assert "ZA,Tshwane,.co.za,5" in ann.read("c.csv")
+    assert json.loads(ann.read("d.json")) == {"ZA": {"tld": 3}}
 
 
 def store_in_conflict(store: Repository, rules: str = KEY) -> Repository:

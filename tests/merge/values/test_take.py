@@ -1,4 +1,4 @@
-"""`take` gives the selected values their old text, changes no other byte, and never guesses."""
+"""A `Selection` gives its values their old text, changes no other byte, and never guesses."""
 
 from __future__ import annotations
 
@@ -10,8 +10,15 @@ import pytest
 from pyvcs.errors import InvalidDocument, PathUnknown, Refused, Usage
 from pyvcs.merge.json.value_rules import NO_RULES
 from pyvcs.merge.rules.rules_file import rules_from
-from pyvcs.merge.values.compare import take
+from pyvcs.merge.values.compare import Selection, compare
 from support.sample_sizes import sweep
+
+
+def take(path, pointers, *, source, into, rules):
+    selection = Selection(path, compare(path, source, into, rules, selected=pointers), pointers)
+    if selection.unfit:
+        raise PathUnknown(f"nothing at {selection.unfit[0]}")
+    return selection.undone() if selection.changes else into
 
 
 def restored(name, old, new, *pointers, rule="", at=""):
@@ -20,9 +27,9 @@ def restored(name, old, new, *pointers, rule="", at=""):
     text = f'version = 1\n[[file]]\npath = "*"\n[[file.place]]\npointer = "{at}"\n{rule}\n'
     rules = rules_from(text.encode(), path) if rule else NO_RULES
     if isinstance(old, bytes):
-        return take(path, pointers, source=old, into=new, rules=rules)[0]
+        return take(path, pointers, source=old, into=new, rules=rules)
     source, into = (each.replace("|", "\n").encode() for each in (old, new))
-    result, _ = take(path, pointers, source=source, into=into, rules=rules)
+    result = take(path, pointers, source=source, into=into, rules=rules)
     return result.decode().replace("\n", "|")
 
 
