@@ -151,7 +151,7 @@ def template(tmp_path_factory: pytest.TempPathFactory) -> Path:
     for branch, files in ("dan", {"members.json": NEW}), ("rival", {"notes": "theirs\n"}):
         ann.run("switch", "-c", branch, "main")
         ann.commit(branch, files)
-    typed("switch main; clone . ../bob", ann)
+    typed("branch --share dan; switch main; clone . ../bob", ann)
     ann.at(ann.folder.parent / "bob").commit("dan", {"members.json": NEW})
     return ann.folder.parent
 

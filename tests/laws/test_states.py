@@ -45,7 +45,7 @@ LINES = (
 CHANGE_NO_FILE = {
     *("archive", "blame", "branch", "cat", "completion", "config", "conflicts", "describe", "diff"),
     *("fetch", "gc", "heads", "help", "log", "ls-files", "merge-base", "peers", "push", "remote"),
-    *("rev-parse", "show", "status", "tag", "token"),
+    *("rev-parse", "show", "status", "tag", "token", "check"),
 }
 NEED_NO_WORKING_TREE = {"clone", "demo", "git", "init", "merge-file"}
 OTHER_WRITERS = {"serve", "ui"}
