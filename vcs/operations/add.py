@@ -28,6 +28,7 @@ from pyvcs.operations.steps.recording import (
     check_no_markers_left,
     confirm_stale_saves,
     follow_renames,
+    ignored_additions,
     update_cache,
     warn_of_secrets,
 )
@@ -41,12 +42,13 @@ from pyvcs.queries.patterns import expand_to_record, expand_tracked, expanded_by
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
 from pyvcs.refs.operation_log import command_text
-from pyvcs.refs.stage import with_staged
+from pyvcs.refs.stage import staged_files, with_staged
 from pyvcs.replica import Replica
 from pyvcs.state.programs import hook_variable
 from pyvcs.state.watcher import WATCHER, is_watched
 from pyvcs.transaction import recover_checkout, transaction
 from pyvcs.worktree.changes import ChangedFile
+from pyvcs.worktree.skip_record import record_forced
 from pyvcs.worktree.skipped import skipped_summaries
 
 
@@ -121,6 +123,11 @@ def add(
             )
         contents = choose(changes) if choose else {each.path: each.found for each in changes}
         _stage_contents(replica, scan, {**contents, **ignored})
+    if force:
+        staged = (
+            path for path in staged_files(replica.store, replica.refs) if is_selected(path, paths)
+        )
+        record_forced(replica.backend, ignored_additions(replica, staged))
     if not hook_variable("PYVCS_HOOK", replica.directory):
         _tell_watcher(replica, scan, releases=not only_values)
     return resolved

@@ -286,6 +286,7 @@ class SkipTracker:
         )
         ended = Notes(
             deletions=self.record.notes.deletions - self.deletions.union(uncommitted),
+            forced=set(filter(self._worktree.is_free, self.record.notes.forced)),
             large=self.record.notes.large - self._notes.large,
             ignored_outside={path for path in not_new if not self._worktree.is_free(path)},
         )

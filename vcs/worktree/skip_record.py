@@ -1,4 +1,4 @@
-"""The file `kept-ignored`, with what commits leave out. Only `SkipTracker` changes it after `init`.
+"""The file `kept-ignored`, with what commits leave out. `SkipTracker` keeps it up to date.
 
 Secrets and databases need no record, because their files show them.
 """
@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from functools import cached_property, lru_cache
+from operator import or_
 from typing import Any, NamedTuple
 
 from pyvcs.arguments import path_str
@@ -114,6 +115,12 @@ RECORD = _RecordFile(
     repair_hint="stop `pyvcs watch`, delete .pyvcs/kept-ignored, and check `pyvcs status` for"
     " files that must not be committed",
 )
+
+
+def record_forced(backend: Backend, paths: set[bytes]) -> None:
+    """Record that `add --force` has staged these ignored files."""
+    forced = Notes(forced=paths)
+    RECORD.update(backend, lambda record: record._replace(notes=record.notes.combined(or_, forced)))
 
 
 def mark_as_new(backend: Backend) -> None:

@@ -333,6 +333,16 @@ def test_an_equal_file_arrives_when_its_rule_is_lifted(here, mine, is_adopted):
     assert ("local.json" not in done.err, here.read("app/local.json")) == (is_adopted, mine)
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("commit", ["commit -m x", "commit -Am x", "commit -m x app"])
+def test_a_file_that_you_ignore_after_add_is_refused_until_you_force_it(here, commit):
+    here.type_line("echo 1000 > app/pay; pyvcs add app/pay; echo pay >> .gitignore")
+    assert "you ignore app/pay" in here.run(*commit.split(), check=False).err
+    here.type_line("pyvcs add --force app/pay; echo 2000 > app/pay; pyvcs add app")
+    here.run(*commit.split())
+    assert here.run("cat", "main:app/pay").out == "2000\n"
+
+
 NOTE = "".join(f"line {number}\n" for number in range(9))
 COMMITS = ["commit -Am x", "watch --once --every 0.01 ../there"]
 

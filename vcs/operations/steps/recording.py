@@ -11,12 +11,16 @@ from pyvcs.conflicts.open_conflicts import (
     conflicts_in_worktree,
 )
 from pyvcs.errors import Refused
-from pyvcs.merge.conflicts.names import moved_conflict_path, parse_conflict_name
-from pyvcs.objects.store.tree_files import Changes, File
+from pyvcs.merge.conflicts.names import moved_conflict_path, parse_conflict_name, subject_of
+from pyvcs.objects.store.tree_files import Changes, File, commit_differences
 from pyvcs.paths.path_text import path_argument, some_paths
+from pyvcs.queries.renames import renames_among
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile
+from pyvcs.worktree.git_excludes import content_or_empty
+from pyvcs.worktree.held_files import base_file
+from pyvcs.worktree.ignore_rules import Ignore, local_excludes
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.unwanted_files import new_secrets
 from pyvcs.worktree.worktree import WorktreeEntry
@@ -38,6 +42,22 @@ def warn_of_secrets(replica: Replica, scan: WorktreeScan, changes: list[ChangedF
     new = (change.path for change in changes if change.before is None)
     if released := [path for path in new if scan.skips.is_released(path)]:
         replica.warn(f"this may publish files that were ignored: {some_paths(released)}")
+
+
+def ignored_additions(replica: Replica, files: Iterable[bytes]) -> set[bytes]:
+    """Return those `files` that are not committed, and that you mean to ignore.
+
+    Unlike a scan, this follows an ignore file that is a symlink. A staged move doesn't count.
+    """
+    store, refs, worktree = replica.store, replica.refs, replica.worktree
+    ignore = Ignore(
+        lambda path: content_or_empty(worktree.absolute(path)), lambda: local_excludes(worktree)
+    )
+    ignored = ignore.ignored_files(files)
+    if ignored and refs.stage:
+        ignored -= renames_among(store, commit_differences(store, *refs.stage)).keys()
+    head = refs.position.commit
+    return {path for path in ignored if not base_file(store, head, {}, subject_of(path))}
 
 
 def check_no_markers_left(replica: Replica, contents: Contents) -> None:

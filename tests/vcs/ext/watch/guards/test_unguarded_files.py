@@ -170,8 +170,10 @@ def test_a_machine_that_receives_a_link_says_so(ann: Terminal) -> None:
 
 @pytest.mark.slow
 @pytest.mark.posix
-def test_a_commit_by_hand_warns_of_a_link(ann: Terminal) -> None:
+def test_a_commit_by_hand_refuses_what_a_linked_rule_covers(ann: Terminal) -> None:
     ann.write("notes/.gitignore", RULES)
     link_it(ann, "notes/.gitignore")
-    assert "notes/.gitignore is a symlink" in ann.commit("all", {"notes/diary": "rain\n"}).err
-    assert "symlink" not in ann.commit("elsewhere", {"plan": "swim\n"}).err
+    ann.commit("harmless", {"notes/plan": "swim\n"})
+    assert "you ignore notes/diary" in ann.commit("all", {"notes/diary": "rain\n"}, check=False).err
+    ann.run("add", "--force", "notes/diary")
+    ann.run("commit", "-m", "on purpose")
