@@ -25,6 +25,7 @@ from pyvcs.operations.steps.commit_selection import (
 from pyvcs.operations.steps.new_commit import store_files
 from pyvcs.operations.steps.recording import (
     Contents,
+    check_no_filtered_text,
     check_no_markers_left,
     confirm_stale_saves,
     follow_renames,
@@ -122,6 +123,8 @@ def add(
                 changes, lambda path: path in tracked or scan.cache.tracks_subject_of(path)
             )
         contents = choose(changes) if choose else {each.path: each.found for each in changes}
+        if not force:
+            check_no_filtered_text(replica, [each for each in changes if each.path in contents])
         _stage_contents(replica, scan, {**contents, **ignored})
     if force:
         staged = (

@@ -1,11 +1,11 @@
-"""Keep a folder that joins a filtered history from publishing again what the filter has removed.
+"""Keep old copies of files from publishing again what a filter has removed.
 
 Idea.        The history has only a slow hash of a removed text, so we can't search a file for it.
              But its versions show where the text was: `wifi: REMOVED` beside your `wifi: hunter2`
              gives a guess, which the hash confirms. Then we search all your files for that text.
 Invariant.   Only a file that has a removed text, or is a dropped version, is held.
-Cost.        Once, before the first checkout: each commit is compared with its parent, and small
-             versions are read. Each guess takes a fifth of a second.
+Cost.        Before the first checkout, each commit is compared with its parent, and small versions
+             are read. Later, only changed files are. Each guess takes a fifth of a second.
 """
 
 from __future__ import annotations
@@ -14,15 +14,15 @@ import json
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
-from itertools import chain
+from itertools import chain, islice
 
 from pyvcs.errors import ChangedWhileRead, Usage
 from pyvcs.history.commit_history import CommitHistory
-from pyvcs.history.notices import DropVersions, NoticeGuard, ReplaceText
+from pyvcs.history.notices import DropVersions, Filter, ReplaceText
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import commit_differences
-from pyvcs.worktree.changes import changes, oid_if_readable
+from pyvcs.worktree.changes import ChangedFile, changes, oid_if_readable
 from pyvcs.worktree.formerly_ignored import SkipTracker
 from pyvcs.worktree.removed_texts import FILLER, MIN_TEXT_BYTES, REPLACEMENT, Text
 from pyvcs.worktree.skipped import SkipReason
@@ -32,11 +32,16 @@ from pyvcs.worktree.worktree import Worktree, WorktreeEntry
 MAX_GUESSES = 40
 """If none of these is a removed text, we assume that the folder doesn't have it."""
 
+MAX_EDIT_GUESSES = 8
+"""The same for an edit, since a command or a poll waits for them."""
+
 MAX_COMPARED_BYTES = 32 << 20
 """Larger files give no guesses, but they are searched for the texts that others reveal."""
 
 MAX_OTHER_BYTES = 64 << 10
 """The limit for versions at paths that the folder doesn't have. You may have renamed their file."""
+
+HOW_TO_GO_ON = "take that text out again, or share it with `pyvcs add --force PATH`"
 
 _CONTEXT_BYTES = 16
 
@@ -44,29 +49,41 @@ _WORD = rb"""[^\s"'`=:,;<>()]{%d,}""" % MIN_TEXT_BYTES
 
 
 def hold_filtered_content(
-    store: ObjectStore, history: CommitHistory, notices: NoticeGuard, worktree: Worktree, tip: Oid
+    store: ObjectStore, history: CommitHistory, filters: list[Filter], worktree: Worktree, tip: Oid
 ) -> None:
     """Before the first checkout of `tip`, hold the files that have what its filters removed."""
-    filters = [
-        each
-        for root, notice in notices.stored().items()
-        if history.is_ancestor(root, tip)
-        for each in notice.filters
-    ]
-    hashes = {each.text_hash for each in filters if isinstance(each, ReplaceText)}
     dropped = {oid for each in filters if isinstance(each, DropVersions) for oid in each.oids}
-    if not (hashes or dropped):
+    if not (dropped or any(isinstance(each, ReplaceText) for each in filters)):
         return
     skips, nothing = SkipTracker(worktree), StatCache.for_commit(store, None, {})
     entries = [each.found for each in changes(worktree, nothing, skips) if each.found]
     oids = {entry: oid_if_readable(worktree, entry) for entry in entries if entry.mode.is_file}
     versions = _versions(store, history, tip) if oids else {}
     unknown = [entry for entry, oid in oids.items() if oid and oid not in versions]
-    texts = _confirmed(_guesses(store, worktree, unknown, versions), hashes) if unknown else []
+    texts = _confirmed(_guesses(store, worktree, unknown, versions), filters) if unknown else []
     for entry in unknown:
         if oids[entry] in dropped or _has_any(worktree, entry, texts):
             skips.hold(entry.path, SkipReason.FILTERED)
     skips.save()
+
+
+def returned_texts(
+    store: ObjectStore, filters: list[Filter], worktree: Worktree, changed: Collection[ChangedFile]
+) -> list[bytes]:
+    """Return the files with a removed text, if a change has put it back, as an open editor does."""
+    entries = [each.found for each in changed if each.found and each.found.mode.is_file]
+    versions: dict[Oid, set[bytes]] = {}
+    for each in changed if entries else ():
+        if each.before and store.has(each.before.oid):
+            old = store.blob_up_to(each.before.oid, MAX_COMPARED_BYTES) or b""
+            new = worktree.start_of(each.found, MAX_COMPARED_BYTES)
+            mark = FILLER * MIN_TEXT_BYTES if b"\0" in old else REPLACEMENT
+            if new.count(mark) < old.count(mark):
+                versions.setdefault(each.before.oid, set()).add(each.path)
+    texts = _confirmed(
+        islice(_guesses(store, worktree, entries, versions), MAX_EDIT_GUESSES), filters
+    )
+    return [entry.path for entry in entries if texts and _has_any(worktree, entry, texts)]
 
 
 def _versions(store: ObjectStore, history: CommitHistory, tip: Oid) -> dict[Oid, set[bytes]]:
@@ -85,8 +102,9 @@ def _has_any(worktree: Worktree, entry: WorktreeEntry, texts: Iterable[Text]) ->
     return any(text.is_in(pieces()) or text.is_in_utf16(pieces()) for text in texts)
 
 
-def _confirmed(guesses: Iterator[bytes], hashes: Collection[str]) -> list[Text]:
-    """Return the texts with these hashes, as far as they are among the first guesses."""
+def _confirmed(guesses: Iterator[bytes], filters: list[Filter]) -> list[Text]:
+    """Return the texts of these filters, as far as they are among the first guesses."""
+    hashes = {each.text_hash for each in filters if isinstance(each, ReplaceText)}
     found: dict[str, Text] = {}
     tried: set[bytes] = set()
     while len(found) < len(hashes) and len(tried) < MAX_GUESSES * len(hashes):

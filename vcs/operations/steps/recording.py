@@ -60,6 +60,15 @@ def ignored_additions(replica: Replica, files: Iterable[bytes]) -> set[bytes]:
     return {path for path in ignored if not base_file(store, head, {}, subject_of(path))}
 
 
+def check_no_filtered_text(replica: Replica, changes: Collection[ChangedFile]) -> None:
+    """Raise Refused if a change brings back a text that a filter has removed."""
+    if filters := replica.filters(replica.refs.position.commit):
+        from pyvcs.worktree.filtered_content import HOW_TO_GO_ON, returned_texts  # rarely needed
+
+        if names := some_paths(returned_texts(replica.store, filters, replica.worktree, changes)):
+            raise Refused(f"a text that a filter has removed is back in {names}", hint=HOW_TO_GO_ON)
+
+
 def check_no_markers_left(replica: Replica, contents: Contents) -> None:
     """Raise Refused if the content to record for a file still has its conflict markers."""
     worktree = functools.cache(lambda: replica.worktree)  # A bare repository has none.

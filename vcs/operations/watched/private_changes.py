@@ -12,6 +12,7 @@ from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.operations.watched.ignored_copies import Original, copies_of_ignored
 from pyvcs.queries.taken_changes import Review
 from pyvcs.worktree.changes import edited_paths, oid_if_readable
+from pyvcs.worktree.filtered_content import HOW_TO_GO_ON, returned_texts
 from pyvcs.worktree.ignore_rules import committed_ignore, is_ignored_edit, worktree_ignore
 from pyvcs.worktree.skipped import HOW_TO_SHARE, Hold, SkipReason, as_arguments
 from pyvcs.worktree.unwanted_files import edits_that_add_a_secret
@@ -56,6 +57,14 @@ def pasted_secrets(review: Review) -> Iterator[Hold]:
     scan = review.scan
     pasted = edits_that_add_a_secret(scan.store, scan.worktree, scan.cache, review.changes)
     yield Hold(SkipReason.SECRET, pasted, advice=f"take the secret out, or {HOW_TO_SHARE}")
+
+
+def filtered_texts(review: Review) -> Iterator[Hold]:
+    """Hold the files into which an old copy has brought back a text that a filter has removed."""
+    scan = review.scan
+    if filters := review.replica.filters(scan.cache.commit):
+        paths = returned_texts(scan.store, filters, scan.worktree, review.changes)
+        yield Hold(SkipReason.FILTERED, paths, advice=HOW_TO_GO_ON)
 
 
 def copies(review: Review, remembered: Iterable[Original]) -> Iterator[Hold]:

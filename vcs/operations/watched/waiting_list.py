@@ -15,6 +15,7 @@ from pyvcs.operations.watched.ignored_copies import Original, originals_to_remem
 from pyvcs.operations.watched.lost_zeros import lost_zeros
 from pyvcs.operations.watched.private_changes import (
     copies,
+    filtered_texts,
     ignored_edits,
     moved_edits,
     pasted_secrets,
@@ -34,7 +35,7 @@ from pyvcs.worktree.displaced_files import inseparable_from, pending
 from pyvcs.worktree.held_files import TiedPaths
 from pyvcs.worktree.skipped import Hold, Notes, SkipReason
 
-_FOR_ALL_COMMITS = ignored_edits, uncovered_edits, pasted_secrets, unguarded_files
+_FOR_ALL_COMMITS = ignored_edits, uncovered_edits, pasted_secrets, filtered_texts, unguarded_files
 """A watcher sends each commit, whoever has made it. So `add` and `commit` have these, too."""
 
 _FOR_THE_WATCHER = (moved_edits, lost_zeros)

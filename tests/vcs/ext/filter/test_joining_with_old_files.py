@@ -115,6 +115,17 @@ def test_a_copy_without_the_text_syncs(tmp_path: Path) -> None:
     assert ann.run("cat", "main:office").out == "wifi: guest\n"
 
 
+@pytest.mark.parametrize("way", ["commit -am x", "add home", "watch --once --every 0.01 ../hub"])
+def test_an_editor_cannot_bring_the_text_back(tmp_path: Path, way: str) -> None:
+    ann = filtered(tmp_path, {"home": NOTE})
+    ann.write("home", f"{NOTE}gate: left\n".replace("\n", "\r\n"))
+    assert "pyvcs add --force" in ann.run(*way.split(), check=False).err
+    assert not has_history_with(ann, "k7")
+    ann.write("home", NOTE.replace(PASSWORD, "ask Ann"))
+    ann.run(*way.split())
+    assert " M home" not in ann.run("status", "--short").out
+
+
 def test_a_dropped_version_is_held(tmp_path: Path) -> None:
     photo = b"\0" + bytes(range(256)) * 4096
     ann = Terminal.init(tmp_path / "ann")
