@@ -3,7 +3,8 @@
 Start with waiting_list.py, which lists the guards. A guard is a function that takes a `Review`
 (queries/taken_changes.py), and yields each `Hold`: paths, a reason, and its notes.
 
-    private_changes.py    ignored edits, pasted secrets, and copies (ignored_copies.py)
+    private_changes.py    ignored edits, pasted secrets, and filtered texts
+    ignored_copies.py     copies of ignored files; archives.py finds them in archives
     unguarded_files.py    new files, while an ignore file is not in force
     lost_zeros.py         tables that a spreadsheet has damaged
     released_paths.py     what you have named in `add`, so that a watcher sends it

@@ -39,7 +39,7 @@ _MIN_COMPARED_BYTES = 4096
 _MAX_UNPACKING_NS = 300 * 10**9
 """Old files that were created here within this time of each other have come as one tree."""
 
-_LICENSE = rb"(?i)((un)?licen[cs]e|copying)(-\w+)?(\.md|\.txt|\.rst)?"
+_COMMON = rb"(?i)((un)?licen[cs]e|copying)(-\w+)?(\.md|\.txt|\.rst)?|\.DS_Store|desktop\.ini"
 
 
 class Original(NamedTuple):
@@ -65,6 +65,16 @@ def originals_to_remember(
         or Original(entry, oid_if_readable(worktree, entry), _created_ns(worktree, entry))
         for entry in _originals(worktree, skips, named, small, in_folders=False)
     ]
+
+
+def older_originals(
+    scan: WorktreeScan, file: WorktreeEntry, sizes: Container[int]
+) -> Iterator[WorktreeEntry]:
+    """Yield the ignored files of these `sizes` that were here before `file` was written."""
+    for entry in _originals(scan.worktree, scan.skips, scan.skips.noted, sizes) if sizes else ():
+        original = Original(entry, None, _created_ns(scan.worktree, entry))
+        if _may_be_private(entry) and _came_first(scan, original, file):
+            yield entry
 
 
 def copies_of_ignored(
@@ -126,8 +136,8 @@ def _is_new_content(scan: WorktreeScan, change: ChangedFile) -> bool:
 
 
 def _may_be_private(entry: WorktreeEntry) -> bool:
-    is_license = re.fullmatch(_LICENSE, base_name(entry.path))
-    return entry.mode.is_file and entry.stat.size >= MIN_COPY_BYTES and not is_license
+    is_common = re.fullmatch(_COMMON, base_name(entry.path))
+    return entry.mode.is_file and entry.stat.size >= MIN_COPY_BYTES and not is_common
 
 
 def _with_equal_start(

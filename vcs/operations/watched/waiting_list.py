@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.store.tree_files import Changes
+from pyvcs.operations.watched.archives import private_archives
 from pyvcs.operations.watched.ignored_copies import Original, originals_to_remember
 from pyvcs.operations.watched.lost_zeros import lost_zeros
 from pyvcs.operations.watched.private_changes import (
@@ -38,7 +39,7 @@ from pyvcs.worktree.skipped import Hold, Notes, SkipReason
 _FOR_ALL_COMMITS = ignored_edits, uncovered_edits, pasted_secrets, filtered_texts, unguarded_files
 """A watcher sends each commit, whoever has made it. So `add` and `commit` have these, too."""
 
-_FOR_THE_WATCHER = (moved_edits, lost_zeros)
+_FOR_THE_WATCHER = moved_edits, private_archives, lost_zeros
 
 _REPLACES_NOTHING = SkipReason.DELETION, SkipReason.TIED, SkipReason.LOST_ZEROS
 

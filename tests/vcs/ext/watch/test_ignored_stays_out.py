@@ -395,6 +395,25 @@ def test_a_source_that_is_copied_over_an_ignored_file_syncs(ann: Folder) -> None
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(
+    ("pack", "is_sent"),
+    [
+        ("tar czf all.tar.gz own list", False),
+        ("tar cf all.tar -C .. ann/own", False),
+        ("cd own; python3 -m zipfile -c ../all.ZIP may", False),
+        ("echo A=1 > ../.env; tar czf all.tgz -C .. .env", False),
+        ("tar czf all.tar.gz list", True),
+        ("echo other > ../may; tar czf all.tar.gz -C .. may", True),
+        ("tar czf all.tar.gz own; rm -r own; sleep 0.02; tar xzmf all.tar.gz", True),
+        ("echo damaged > all.zip", True),
+    ],
+)
+def test_an_archive_waits_if_it_lists_a_private_file(ann, pack, is_sent):
+    ann.ignoring("own/\n", "own/may")
+    assert ("(an archive with" not in ann.then(pack)) == is_sent == bool(ann.files)
+
+
+@pytest.mark.slow
 def test_a_running_watcher_lets_you_remove_a_rule(ann: Folder) -> None:
     ann.ignoring("pay\n*.draft\n", "pay")
     assert ann.then("true", "echo '*.draft' > .pyvcsignore") == ""
