@@ -21,7 +21,7 @@ Invariant.   A formerly ignored path stays in the record until you commit it by 
              inodes.
 Cost.        An ignored folder takes one entry, and two system calls. A scan only writes the record
              if it has changed.
-Not handled. A folder that is renamed before any scan has seen its ignored paths. Without a watcher,
+Not handled. A folder without committed files that is renamed before any scan. Without a watcher,
              the files of an ignored folder count as new if you rename that folder, as in git.
 """
 

@@ -334,6 +334,16 @@ def test_an_equal_file_arrives_when_its_rule_is_lifted(here, mine, is_adopted):
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("new", ["shop", "old/shop"])
+def test_a_folder_that_is_renamed_before_any_scan_exposes_nothing(here, new):
+    here.type_line(f"mkdir old; mv app {new}; echo 2 > {new}/added.py")
+    assert f"{new}/cache/a" in here.run("commit", "-Am", "rename").err
+    here.commit("more", {"news": ""})
+    assert "secret" not in here.run("log", "-p").out
+    assert here.run("cat", f"main:{new}/added.py").out == "2\n"
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize("commit", ["commit -m x", "commit -Am x", "commit -m x app"])
 def test_a_file_that_you_ignore_after_add_is_refused_until_you_force_it(here, commit):
     here.type_line("echo 1000 > app/pay; pyvcs add app/pay; echo pay >> .gitignore")
