@@ -25,8 +25,8 @@ from pyvcs.queries.checked_files import files_in_git, files_in_pyvcs, has_checks
 def check_command(session: Session, revision: str | None, since: str | None, as_json: bool) -> int:
     """List repeated values and broken references.
 
-    Checks your files, or those of REV, against the rules `unique`, `refers-to` and `identity` in
-    .pyvcs.toml. Exits with 1 if it finds a violation. It also works in a checkout of git.
+    Checks your files, or those of REV, against the rules `unique`, `identity` and
+    `refers-to = "FILE#POINTER"`. Exits with 1 for a violation. It also works in a checkout of git.
 
     \b
     Example:
