@@ -41,6 +41,7 @@ def write(folder: Path, files: Files) -> None:
 def commit(replica: Replica, files: Files, message: str = "edit") -> Oid:
     """Write files into the working tree of a repository and commit them."""
     write(root_of(replica), files)
+    replica.arrivals().forget([os.fsencode(name) for name in files])  # They are meant as they are.
     return commit_worktree(replica, message, author=ADA)
 
 

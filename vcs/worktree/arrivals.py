@@ -128,9 +128,12 @@ class Arrivals:
         if head is None or name is None or not (name == path or self._worktree.is_free(name)):
             return None
         arrivals = self._current(name, head)
+        is_merge = isinstance(save, File) and [it.version for it in arrivals[1:]] == [save.oid]
         for arrival, later in zip_longest(arrivals, arrivals[1:]):
-            # HEAD has all that has arrived, but the merge with an edit also has that edit.
-            version = arrival.version if not later and head == arrival.committed else head
+            # HEAD stands for several arrivals, or for one and what was appended to it. It is only
+            # the second choice, because another machine's stale save may have changed it too.
+            is_only_loss = is_merge if later else head == arrival.committed
+            version = arrival.version if is_only_loss else head
             # An earlier arrival has met the save that the next one was merged with.
             saves = [File(Mode.FILE, later.olds[0]), save] if later else [save]
             arrived = arrival.version if later else version

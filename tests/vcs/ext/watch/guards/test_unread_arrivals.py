@@ -238,6 +238,18 @@ def test_a_second_stale_save_keeps_what_was_merged_into_the_first(
 
 
 @pytest.mark.slow
+def test_what_arrives_next_may_lack_the_same_line(pair: Pair) -> None:
+    laptop, desktop = pair
+    arrive(pair)
+    desktop.write("trip.md", STALE)
+    laptop.write("trip.md", OLD.replace("Packing", "Bags"))
+    laptop.once()
+    desktop.run("sync")
+    desktop.round()
+    assert "passports" in shown_conflicts(desktop)
+
+
+@pytest.mark.slow
 def test_what_arrives_next_may_conflict_with_the_save(pair: Pair) -> None:
     laptop, desktop = pair
     arrive(pair)
