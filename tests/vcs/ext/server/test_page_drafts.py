@@ -140,6 +140,7 @@ def test_save_asks_if_a_document_does_not_parse(ada: Person, replica: Replica) -
         wait_for_questions(ada, 1)
         assert ada.questions[0].startswith(f"{path} doesn't parse")
         assert "line 1" in ada.questions[0]
+        assert "<unicode string>" not in ada.questions[0]
         ada.sees_state("Unsaved changes")
     assert commits(replica) == start
     ada.says_yes = True
@@ -215,6 +216,36 @@ def test_a_refused_draft_stays_until_it_is_mended(ada: Person, replica: Replica)
     text.fill("version = 1\nlive = []\n")
     ada.save()
     assert read_file(replica, "main", ".pyvcs.toml") == b"version = 1\nlive = []\n"
+
+
+def test_a_new_violation_shows_beside_the_draft(ada: Person, replica: Replica) -> None:
+    rules = (
+        b'version = 1\n[[file]]\npath = "a.csv"\n[[file.place]]\npointer = ""\nunique = "mail"\n'
+    )
+    commit_changes(replica, "rules", {".pyvcs.toml": rules, "a.csv": b"id,mail\n1,<b>\n"})
+    ada.go("#/edit/a.csv")
+    text = ada.page.locator("textarea")
+    text.fill("id,mail\n1,<b>\n2,<b>\n")
+    click(ada, "Save")
+    sees_failure(ada, "<b>")
+    expect(text).to_have_value("id,mail\n1,<b>\n2,<b>\n")
+    text.fill("id,mail\n1,<b>\n2,c\n")
+    ada.save()
+    assert read_file(replica, "main", "a.csv") == b"id,mail\n1,<b>\n2,c\n"
+
+
+def test_a_draft_of_an_undone_version_says_what_to_do(ada: Person, replica: Replica) -> None:
+    start_draft(ada)
+    ada.save()
+    ada.field("/host").fill("pier")
+    undo(replica)
+    click(ada, "Save")
+    sees_failure(ada, "Copy your changes, reload this page")
+    ada.sees("/host", "pier")
+    ada.page.reload()
+    ada.field("/host").fill("pier")
+    ada.save()
+    assert settings(replica) == {"timeout": 30, "host": "pier", "ports": [80]}
 
 
 def test_a_save_whose_response_was_lost_can_be_repeated(ada: Person, replica: Replica) -> None:

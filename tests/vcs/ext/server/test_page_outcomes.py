@@ -122,7 +122,7 @@ def test_you_restore_a_version_from_before_a_rename(replica: Replica, visit: Vis
     expect(views).to_have_count(3)
     views.last.click()
     expect(ada.page.locator(".source")).to_have_text("first")
-    click(ada, "Restore")
+    click(ada, "Replace new.txt")
     expect(ada.page.get_by_role("heading", name="restore new.txt")).to_be_visible()
     assert (list_files(replica), read_file(replica, "main", "new.txt")) == (["new.txt"], b"first\n")
 

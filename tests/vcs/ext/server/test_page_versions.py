@@ -34,13 +34,37 @@ def test_restore_follows_a_file_whose_old_name_another_has_taken(
     page = ada.page
     ada.go(f"#/commit/{start}")
     page.locator("main").get_by_role("link", name="a", exact=True).click()
-    expect(page.locator(".offer")).to_contain_text("where the file is called c")
-    page.get_by_role("button", name="Restore").click()
+    expect(page.locator(".offer")).to_contain_text("seems to have been renamed to c")
+    expect(page.locator(".offer button")).to_have_text(["Replace a", "Replace c"])
+    page.get_by_role("button", name="Replace c").click()
     expect(page.get_by_role("heading", name="restore c")).to_be_visible()
     assert [read_file(replica, "main", path) for path in "ac"] == [other, first]
     ada.go(f"#/tree/x?rev={start}")
     expect(page.locator("main")).to_contain_text("another one has taken its name")
     expect(page.get_by_role("button", name="Restore")).to_have_count(0)
+
+
+def test_you_find_what_was_deleted_and_restore_it(replica: Replica, visit: Visit) -> None:
+    files = {"<i>jan.txt": b"rows\n", "docs/a": b"a", "docs/b": b"b"}
+    commit_changes(replica, "start", {**files})
+    commit_changes(replica, "next", dict.fromkeys(files) | {"feb.txt": b"rows\n"})
+    commit_changes(replica, "correct", {"feb.txt": b"other rows\n"})
+    ada = visit()
+    page = ada.page
+    page.get_by_label("Find a file").fill("JAN")
+    page.locator("#files").get_by_role("link", name="<i>jan.txt").click()
+    renamed = page.get_by_role("link", name="renamed to feb.txt")
+    expect(renamed).to_have_attribute("href", "#/history/feb.txt")
+    page.get_by_role("link", name="View").click()
+    expect(page.get_by_role("button", name="Replace feb.txt")).to_be_visible()
+    page.get_by_role("button", name="Restore as <i>jan.txt").click()
+    expect(page.get_by_role("heading", name="restore <i>jan.txt")).to_be_visible()
+    ada.go("#/history/docs")
+    page.get_by_role("link", name="View").click()
+    page.get_by_role("button", name="Restore 2 deleted files").click()
+    expect(page.get_by_role("heading", name="restore docs")).to_be_visible()
+    assert {path: read_file(replica, "main", path) for path in files} == files
+    assert read_file(replica, "main", "feb.txt") == b"other rows\n"
 
 
 def test_the_history_of_a_row_shows_the_cells_that_each_commit_changed(

@@ -1,6 +1,6 @@
 """What the page shows of a repository: functions from `Documents` to JSON, and their routes.
 
-Start with routes.py, which calls files.py, history.py and conflicts.py, and these merging.py.
+routes.py calls files.py, restore.py, history.py and conflicts.py, and the last two merging.py.
 cards.py describes a conflict, answered.py finds who resolved it, and once.py spots a repetition.
 tables.py parses CSV and TSV files, and table_views.py shows them and their changes.
 render.py turns Markdown and code into safe HTML. It also runs as a process, because a thread that

@@ -8,7 +8,7 @@ from starlette.requests import Request
 from starlette.responses import Response, StreamingResponse
 
 from pyvcs.errors import Usage
-from pyvcs.ext.server.browse import conflicts, files, history
+from pyvcs.ext.server.browse import conflicts, files, history, restore
 from pyvcs.ext.server.documents import Documents
 from pyvcs.ext.server.page_files import HEADERS
 from pyvcs.ext.server.request import file_path
@@ -54,9 +54,9 @@ def _file_or_folder(documents: Documents, request: Request) -> Json:
     )
 
 
-def _restore_target(documents: Documents, request: Request) -> Json:
+def _restore_choices(documents: Documents, request: Request) -> Json:
     branch = _query(request, "branch") or documents.branch
-    return files.restore_target(documents, _query(request, "rev"), file_path(request), branch)
+    return restore.restore_choices(documents, _query(request, "rev"), file_path(request), branch)
 
 
 def _raw(documents: Documents, request: Request) -> Response:
@@ -80,7 +80,8 @@ VIEWS = {
     "/api/commits/{revision:path}": _changes,
     "/api/files": _file_or_folder,
     "/api/files/{path:file}": _file_or_folder,
-    "/api/restore/{path:file}": _restore_target,
+    "/api/deleted": lambda documents, _: restore.deleted_files(documents),
+    "/api/restore/{path:file}": _restore_choices,
     "/api/raw/{path:file}": _raw,
 }
 """The endpoints that change nothing, by their paths."""

@@ -8,6 +8,7 @@ import {
   breadcrumbs,
   button,
   conflictMark,
+  counted,
   empty,
   escaped,
   jsonText,
@@ -75,17 +76,19 @@ export async function treeView(path, query) {
       element('p', {className: 'empty', role: 'alert'}, error.message),
     ];
   }
+  const isOld = rev && found.rev !== session.status.rev;
+  const canRestore = path && session.repository.editable && isOld && found.not_utf8 !== 'name';
+  const offer = canRestore ? await restoreOffer(path, found.rev) : [];
   if (found.kind === 'folder')
     return [
       head(anchor('History', link('history', path, {rev}), 'button')),
+      ...offer,
       ...(await folder(found, path, query)),
     ];
-  const isOld = rev && found.rev !== session.status.rev;
-  const canRestore = session.repository.editable && isOld && found.not_utf8 !== 'name';
   const note = [found.note, NOT_EDITABLE[found.not_utf8]].filter(Boolean).join(' ');
   return [
     head(fileTabs('View', path, rev, {hasText: isText(found), isUtf8: !found.not_utf8})),
-    ...(canRestore ? await restoreOffer(path, found.rev) : []),
+    ...offer,
     ...(note ? [element('p', {className: 'soft'}, note)] : []),
     fileCard(found, path, rev),
   ];
@@ -134,27 +137,39 @@ function blameRow({pointer, line, value, writers = [], ...commit}, path, rev) {
   );
 }
 
-// Return the elements that let you commit a version of a file to the current branch.
-// The server knows which file that is by now.
+// Return the elements that let you commit a version of a file or folder to the current branch.
+// A rename is only a guess, so you choose the name.
 async function restoreOffer(path, rev) {
   const {branch} = session.status;
-  const target = await ask(address('restore', path, {rev, branch})).catch(error => ({error}));
-  if (target.error)
-    return [element('p', {className: 'soft'}, failureText('restorable', target.error))];
+  const found = await ask(address('restore', path, {rev, branch})).catch(error => ({error}));
+  const {error, missing, targets} = found;
+  if (error) return [element('p', {className: 'soft'}, failureText('restorable', error))];
+  if (missing === 0) return [];
   const said = element('p', {className: 'said refused', role: 'alert'});
-  const restore = button('Restore this version', async () => {
-    restore.disabled = true;
-    try {
-      const commit = await sendCommit('restore', {path, rev, branch});
-      location.hash = link('commit', commit.rev);
-    } catch (error) {
-      said.textContent = failureText('restored', error);
-    }
-    restore.disabled = false;
-  });
-  const renamed = path === target.path ? '' : `, where the file is called ${target.path}`;
-  const note = span('soft', `This makes a new commit on ${branch}${renamed}.`);
-  return [element('p', {className: 'offer'}, restore, note), said];
+  const choice = (label, fields) =>
+    button(label, async ({target}) => {
+      target.disabled = true;
+      try {
+        const commit = await sendCommit('restore', {path, rev, branch, ...fields});
+        location.hash = link('commit', commit.rev);
+      } catch (error) {
+        said.textContent = failureText('restored', error);
+      }
+      target.disabled = false;
+    });
+  const offer = (choices, more = '') => {
+    const note = span('soft', `This makes a new commit on ${branch}. ${more}`);
+    return [element('p', {className: 'offer'}, ...choices, note), said];
+  };
+  if (missing)
+    return offer([choice(`Restore ${counted(missing, 'deleted file')}`)], 'No other file changes.');
+  if (targets.length === 1) return offer([choice('Restore this version')]);
+  const named = ({path: name, exists}) =>
+    choice(
+      exists ? `Replace ${name}` : `Restore as ${name}`,
+      exists || name !== path ? {path: name, source: path} : {},
+    );
+  return offer(targets.map(named), `The file seems to have been renamed to ${targets[1].path}.`);
 }
 
 async function folder({entries, next, commit, rev: id}, path, query) {

@@ -127,19 +127,34 @@ const opened = new Set(); // the folders that are open in the list of files
 
 function showFiles() {
   const wanted = $('filter').value.toLowerCase(),
-    {files} = session.repository;
-  const found = () =>
-    files
-      .filter(path => path.toLowerCase().includes(wanted))
-      .slice(0, MAX_LISTED)
-      .map(path => fileItem(path, path));
-  const items = wanted ? found() : folderItems(files, '');
+    {files, deleted = []} = session.repository;
+  const found = paths =>
+    paths.filter(path => path.toLowerCase().includes(wanted)).slice(0, MAX_LISTED);
+  const items = wanted
+    ? [...found(files).map(path => fileItem(path, path)), ...deletedItems(found(deleted))]
+    : folderItems(files, '');
+  if (wanted && !session.repository.deleted) loadDeleted(session.repository);
   $('files').replaceChildren(
     ...(items.length || !wanted
       ? items
       : [element('li', {className: 'soft'}, 'No file has this name.')]),
   );
   markFile();
+}
+
+// The server reads the whole history for this, so ask only when somebody searches.
+async function loadDeleted(repository) {
+  repository.deleted = [];
+  const {files} = await ask('deleted').catch(() => ({}));
+  repository.deleted = files; // after a failure, the next key asks again
+  if (files && $('filter').value) showFiles();
+}
+
+function deletedItems(paths) {
+  const item = path =>
+    element('li', {className: 'file'}, anchor(path, link('history', path), 'entry'));
+  const heading = element('li', {className: 'soft'}, 'Deleted or renamed:');
+  return paths.length ? [heading, ...paths.map(item)] : [];
 }
 
 const conflictedPaths = () => session.status.merging?.paths ?? session.repository.in_conflict;
@@ -289,7 +304,7 @@ async function start() {
 // Remove what only a token may read. A draft stays, because it is saved nowhere else.
 function clearPage() {
   visits++; // a view may still be loading
-  if (session.repository) session.repository.files = [];
+  session.repository &&= {...session.repository, files: [], deleted: []};
   $('files').listed = '';
   for (const id of ['files', 'side', 'waiting', 'open', 'people']) $(id).replaceChildren();
   $('side').hidden = true;

@@ -4,6 +4,10 @@ import {failureText} from './commit.js';
 import {$, button, counted, link, session, span} from './common.js';
 import {element} from './form.js';
 
+const UNDONE =
+  'Not saved: the version that you are editing was undone, or its branch is gone. ' +
+  'Copy your changes, reload this page, and make them again.';
+
 // Commit a draft, or show why that fails. The arguments are those of `saveBar`.
 export async function saveDraft(draft, body, failure) {
   const invalid = body.querySelector('input:invalid');
@@ -12,7 +16,8 @@ export async function saveDraft(draft, body, failure) {
   try {
     await draft.commit();
   } catch (error) {
-    failure.textContent = `${failureText('saved', error)}. Your changes are still here.`;
+    const kept = `${failureText('saved', error)}. Your changes are still here.`;
+    failure.textContent = error.status === 404 ? UNDONE : kept;
     if (error.status === 401) session.dispatchEvent(new Event('login'));
   }
 }
