@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
+from posixpath import basename
 
 from pyvcs.errors import (
     ConnectionLost,
@@ -111,7 +112,8 @@ def check_join(
     needed = _MIN_COMMON_SHARE * min(len(our_files), len(their_files))
     if not ours or len(common) > needed:
         return
-    moved = _contents(replica.worktree, our_files - common) & {there[each] for each in their_files}
+    their_versions = {(basename(path), there[path]) for path in their_files}
+    moved = _versions(replica.worktree, our_files - common) & their_versions
     if len(common) + len(moved) > needed:  # An old copy has a renamed folder under its old name.
         return
     how_many = "no" if there.keys().isdisjoint(ours) and not moved else "almost no"
@@ -125,7 +127,7 @@ def check_join(
         )
 
 
-def _contents(worktree: Worktree, paths: Iterable[bytes]) -> set[Oid]:
-    """Return the ids of these files. Any two folders may have empty ones, so those are left out."""
-    entries = map(worktree.look, paths)
-    return {oid_of_file(worktree, each) for each in entries if each and each.stat.size}
+def _versions(worktree: Worktree, paths: Iterable[bytes]) -> set[tuple[bytes, Oid]]:
+    """Return the name and id of each file. Any two folders may have empty ones, so skip those."""
+    entries = (each for each in map(worktree.look, paths) if each and each.stat.size)
+    return {(basename(each.path), oid_of_file(worktree, each)) for each in entries}

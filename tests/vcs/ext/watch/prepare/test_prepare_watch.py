@@ -306,9 +306,10 @@ def test_the_address_of_another_history_is_not_saved(address: str) -> None:
 
 @pytest.mark.slow
 def test_an_old_copy_may_join_after_a_folder_was_renamed() -> None:
-    machine("desktop", {f"renamed-{number}": f"note {number}" for number in range(4)})
-    machine("backup", {f"original-{number}": f"note {number}" for number in range(4)})
-    assert Path("backup/renamed-1").exists()
+    for name, folder in ("desktop", "renamed"), ("backup", "original"):
+        Path(name, folder).mkdir(parents=True)
+        machine(name, {f"{folder}/{number}": f"note {number}" for number in range(4)})
+    assert Path("backup/renamed/1").exists()
 
 
 @pytest.mark.slow
