@@ -8,13 +8,12 @@ Not handled. An edit that has the same bytes as damage.
 
 from __future__ import annotations
 
-import re
 from collections import Counter, defaultdict
 from collections.abc import Hashable, Sequence
 from itertools import compress, filterfalse, islice, product, starmap
 from operator import eq, ne
 
-from pyvcs.merge.display.respelling import LETTERS, MISREAD, Way, respellings, traits
+from pyvcs.merge.display.respelling import LETTERS, MISREAD, Way, respellings, shape, traits
 from pyvcs.merge.display.table_pair import TablePair, key_of_pair
 from pyvcs.merge.table.encodings import in_one_encoding
 from pyvcs.merge.table.keyed_table import KeyedTable
@@ -29,10 +28,9 @@ MIN_CHANGED_PER_SPARED = 5
 _ALSO_BY_HAND = frozenset({"missing", "truth", "year"})
 """People make such changes, too, so it takes two of them to suspect a program."""
 
-_DIGIT = re.compile(rb"[1-8]|(?<=\d)0")
-
 type Respelled = tuple[bytes, bytes]
 """The old and the new text of a cell."""
+type _Changes = dict[int, dict[int, Respelled]]
 
 
 class Respellings:
@@ -48,15 +46,19 @@ class Respellings:
         self.texts, self.code_pages = in_one_encoding([*parents, text])
         *olds, self.table = (KeyedTable(each, header_with=key) for each in self.texts)
         self.pairs = [TablePair(old, self.table, key_of_pair(old, self.table, key)) for old in olds]
-        self.cells: dict[int, dict[int, Respelled]] = {}
+        self.cells: _Changes = {}
         self.in_doubt: set[tuple[int, int]] = set()
-        changes: defaultdict[int, dict[int, Respelled]] = defaultdict(dict)
+        changes: _Changes = defaultdict(dict)
         kept: defaultdict[int, dict[int, bytes]] = defaultdict(dict)
+        guessed = {n for pair in self.pairs for n in pair.guessed()}
         for pair in reversed(self.pairs):
-            _collect(pair, changes, kept)
+            # A row that has moved and has many edits may be a new one, with a key that was free.
+            for n, count in _collect(pair, changes, kept).items():
+                has_moved = all(pair.rows.get(n + step) != pair.rows[n] + step for step in (-1, 1))
+                if has_moved and not key and count > max(2, len(pair.columns) // 4):
+                    guessed.add(n)
         kinds = Counter(respellings(*x)[0][0] for cells in changes.values() for x in cells.values())
         rare = {kind for kind in _ALSO_BY_HAND if kinds[kind] < 2}
-        guessed = {n for pair in self.pairs for n in pair.guessed()}
         for c in sorted(changes):
             cells = {n: cell for n, cell in sorted(changes[c].items()) if n not in kept[c]}
             unusual = _unusual(Counter(cells.values()), Counter(kept[c].values()), rare)
@@ -68,9 +70,8 @@ class Respellings:
     def is_evident(self) -> bool:
         """Return whether letters were lost, or many rows or most have a respelled cell."""
         count = len(set().union(*self.cells.values()))
-        if count >= MIN_EVIDENT_ROWS or (count > 1 and 2 * count > len(self.table.body)):
-            return True
-        return any(not old.isascii() for each in self.cells.values() for old, _ in each.values())
+        are_many = count >= MIN_EVIDENT_ROWS or (count > 1 and 2 * count > len(self.table.body))
+        return are_many or not all(a.isascii() for c in self.cells.values() for a, _ in c.values())
 
 
 def may_be_damaged(before: bytes, after: bytes, key: Sequence[str]) -> bool:
@@ -82,15 +83,9 @@ def may_be_damaged(before: bytes, after: bytes, key: Sequence[str]) -> bool:
     return bool(Respellings([before], after, key).cells)
 
 
-def shape(cell: bytes) -> bytes:
-    """Return a cell with nines for its digits, except for a leading zero."""
-    return _DIGIT.sub(b"9", cell)
-
-
-def _collect(
-    pair: TablePair, changes: dict[int, dict[int, Respelled]], kept: dict[int, dict[int, bytes]]
-) -> None:
-    """Add the cells that may be respelled, and those that are the same, by column and row."""
+def _collect(pair: TablePair, changes: _Changes, kept: dict[int, dict[int, bytes]]) -> Counter[int]:
+    """Add the cells that may be respelled, and the equal ones. Count the rare edits of each row."""
+    edits: Counter[int] = Counter()
     olds = [pair.split_old(pair.old.body[o]) for o in pair.rows.values()]
     news = [pair.split_new(pair.new.body[n]) for n in pair.rows]
     for c, old_column in pair.columns.items():
@@ -98,6 +93,9 @@ def _collect(
         kept[c].update(compress(zip(pair.rows, after, strict=True), map(eq, before, after)))
         changed = compress(zip(pair.rows, before, after, strict=True), map(ne, before, after))
         changes[c].update({n: (a, b) for n, a, b in changed if respellings(a, b)})
+        edited = pair.rows.keys() - kept[c].keys() - changes[c].keys()
+        edits.update(edited if 2 * len(edited) < len(pair.rows) else ())
+    return edits
 
 
 def _unusual(cells: Counter[Respelled], kept: Counter[bytes], rare: set[str]) -> set[Respelled]:

@@ -41,6 +41,7 @@ _TRAITS_OF_NUMBERS = {
     "over 10 digits": rb"9(?:[.,]?\d){10}",
     "over 15 digits": rb"9(?:[.,]?\d){15}",
 }
+_DIGIT = re.compile(rb"[1-8]|(?<=\d)0")
 _ZEROS_AND_NINES = bytes.maketrans(b"12345678", b"99999999")
 
 
@@ -87,6 +88,11 @@ def traits(cell: bytes) -> frozenset[Hashable]:
         layout = re.sub(rb"\d\d?|[A-Za-z]+", b"9", cell)
         return frozenset([(layout, _number(found[1] or b"0") > 12)])
     return _traits_of_number(cell.translate(_ZEROS_AND_NINES))
+
+
+def shape(cell: bytes) -> bytes:
+    """Return a cell with nines for its digits, except for a leading zero."""
+    return _DIGIT.sub(b"9", cell)
 
 
 @lru_cache(maxsize=4096)

@@ -10,7 +10,8 @@ import re
 from contextlib import suppress
 
 from pyvcs.errors import CannotWrite
-from pyvcs.merge.display.respelled_cells import Respellings, shape
+from pyvcs.merge.display.respelled_cells import Respellings
+from pyvcs.merge.display.respelling import shape
 from pyvcs.merge.display.table_pair import is_same_title
 from pyvcs.merge.table.dialect import row_ending, spelled, without_ending
 from pyvcs.merge.text.lines import LF

@@ -93,6 +93,7 @@ def test_the_hints_keep_a_real_edit_in_a_damaged_column(tmp_path, zeros) -> None
     assert ann.read("t.csv") == old.replace("20095", "99999")
 
 
+@pytest.mark.slow
 def test_the_hint_keeps_a_later_correction(tmp_path) -> None:
     ann, done = commit(tmp_path, table(["8"] * 12), table(["16.0"] + ["8.0"] * 11))
     ann.commit("later", {"t.csv": table(["12", "9"] + ["8.0"] * 10)})
@@ -100,6 +101,7 @@ def test_the_hint_keeps_a_later_correction(tmp_path) -> None:
     assert ann.read("t.csv") == table(["12", "9"] + ["8"] * 10)
 
 
+@pytest.mark.slow
 def test_one_lost_letter_is_enough(tmp_path) -> None:
     old = table(["Łask"] + ["Ulm"] * 20)
     ann, done = commit(tmp_path, old, old.replace("Ł", "?"))
@@ -121,6 +123,7 @@ def test_after_a_merge_the_hint_repairs_the_rows_of_both_sides(tmp_path) -> None
     assert ann.read("t.csv") == wanted
 
 
+@pytest.mark.slow
 def test_restore_repairs_all_tables_and_names_what_it_leaves(tmp_path) -> None:
     ann = Terminal.init(tmp_path)
     ann.commit("start", {"t.csv": table(["008", "012"]), "a/u.csv": table(["01", "02"]), "n": "07"})
@@ -141,6 +144,7 @@ def test_restore_repairs_all_tables_and_names_what_it_leaves(tmp_path) -> None:
     assert "Nothing to restore" in ann.run("restore", "--spelling", "t.csv").err
 
 
+@pytest.mark.slow
 def test_the_library_reverts_a_spelling(tmp_path) -> None:
     ann, _ = commit(tmp_path, table(["008", "012"]), table(["8", "12"], note="new"))
     with pyvcs.Repository.open(tmp_path) as repository:

@@ -88,6 +88,11 @@ REPAIRS = {
         "k,kind,v|a,x,8|b,x,8|d,x,8|",
         "k,kind,v|a,x,8.0|b,x,8.0|d,x,8|",
     ),
+    "a new row with the name of a deleted one": (
+        "who,a,b,c,v|Ann,p,p,p,8.0|Bob,q,q,q,8.0|Cy,r,r,r,8.0|",
+        "who,a,b,c,v|Bob,q,q,q,8|Cy,r,r,r,8|Ann,x,y,z,8|",
+        "who,a,b,c,v|Bob,q,q,q,8.0|Cy,r,r,r,8.0|Ann,x,y,z,8|",
+    ),
     "one date with day and month swapped": (
         "k,v|a,2024-03-05|b,2024-03-06|c,2024-03-07|",
         "k,v|a,3/5/24|b,6/3/24|c,3/7/24|",
