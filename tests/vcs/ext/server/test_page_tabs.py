@@ -26,8 +26,11 @@ SET_HIDDEN = """value => {
 """Without a screen, every tab is visible."""
 
 
-def test_twenty_tabs_load_save_and_get_news_over_plain_http(browser: Any, replica: Replica) -> None:
-    names = [f"{n}.{ending}" for n in range(10) for ending in ("txt", "md")]
+@pytest.mark.parametrize("count", [8, pytest.param(20, marks=pytest.mark.fuzz)])
+def test_many_tabs_load_save_and_get_news_over_plain_http(
+    browser: Any, replica: Replica, count: int
+) -> None:
+    names = [f"{n}.{ending}" for n in range(count // 2) for ending in ("txt", "md")]
     rules = {".pyvcs.toml": b'version = 1\nlive = ["*.md"]\n'}
     commit_changes(replica, "start", rules | dict.fromkeys(names, b"old"))
     with serving(replica) as url:
