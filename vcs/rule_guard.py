@@ -17,11 +17,11 @@ _HINT = "correct the data; to commit it as it is, add --no-verify to `pyvcs comm
 
 
 class RuleGuard:
-    """Compares each new commit with those that came before it, `since`. It does so only once."""
+    """Compares each new commit with those that came before it, `since`, usually only once."""
 
     def __init__(self, replica: Replica) -> None:
         self._replica = replica
-        self._violations = cache(partial(violations_in, replica.store))
+        self._violations = cache(partial(violations_in, replica.store, if_in_doubt=True))
 
     def refuse(
         self,
@@ -31,7 +31,9 @@ class RuleGuard:
         hint: str = _HINT,
     ) -> None:
         """Raise FailedCheck for a new violation. Programs rely on repeating an `identity`."""
-        found = self._violations(commit, tuple(filter(None, since)))
+        older = tuple(filter(None, since))
+        if found := self._violations(commit, older):  # Those in doubt only get a warning.
+            found = violations_in(self._replica.store, commit, older)
         if refused := [each for each in found if each.kind != "identity"]:
             message = describe_violations(subject, refused)
             error = FailedCheck(message, hint=hint, python="`violations` has the details")

@@ -94,12 +94,12 @@ def start_of_name(name: str) -> bytes:
     return re.split(r'[,"]|[^\0-\x7f]', name, maxsplit=1)[0].encode()
 
 
-def text_of(cell: bytes) -> str:
+def text_of(cell: bytes, errors: str = "replace") -> str:
     """Return the text of a cell. If it is no UTF-8, it most likely has the encoding of Excel."""
     try:
         return cell.decode()
     except UnicodeDecodeError:
-        return cell.decode("cp1252", "replace")
+        return cell.decode("cp1252", errors)
 
 
 def cells_of(table: KeyedTable, row: bytes) -> Cells:

@@ -27,7 +27,7 @@ from pyvcs.merge.table.named_rows import NamedRows, text_of
 from pyvcs.merge.table.preamble import index_of_name
 from pyvcs.merge.text.lines import decode_text
 
-_WRITTEN_PLAINLY = frozenset({str, int, date, time, datetime})
+_WRITTEN_PLAINLY = frozenset({str, int, date, time})
 
 
 def data_format(path: bytes, rules: FileRules, content: bytes) -> str | None:
@@ -133,7 +133,7 @@ def _rows(table: KeyedTable, wanted: Collection[str]) -> tuple[Collection[str], 
     rows = map(table.dialect.spelled_cells, table.body)
     return indexes, {
         f"#{line}": {
-            name: text_of(unquoted(cells[at].strip(b" ")))
+            name: text_of(unquoted(cells[at].strip(b" ")), "backslashreplace")  # loses no byte
             for name, at in indexes.items()
             if at < len(cells)
         }
@@ -155,6 +155,8 @@ def _field(record: Any, field: str) -> str:
 def _text(value: Any) -> str:
     if type(value) in _WRITTEN_PLAINLY:
         return str(value)
+    if isinstance(value, datetime):
+        return value.isoformat().replace("+00:00", "Z")
     if isinstance(value, dict | list):
         return str(sorted((step, _text(member)) for step, member in members_of(value)))
     return "" if value is None or value is ABSENT else dump_json(value).decode()

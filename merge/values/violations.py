@@ -16,7 +16,7 @@ from functools import cache, partial
 from operator import attrgetter
 from typing import NamedTuple
 
-from pyvcs.arguments import path_str
+from pyvcs.arguments import path_bytes, path_str
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.merge.file_format import RULES_PATH
@@ -58,32 +58,52 @@ class Snapshot(NamedTuple):
 
 
 def violations(
-    files: Snapshot, since: Sequence[Snapshot] = (), changed: Collection[bytes] | None = None
+    files: Snapshot,
+    since: Sequence[Snapshot] = (),
+    changed: Collection[bytes] | None = None,
+    *,
+    if_in_doubt: bool = False,
 ) -> list[Violation]:
     """Return the violations of the rules in `files`, except those that a tree in `since` has, too.
 
+    A file that couldn't be checked may have had any violation, so its repair makes none new,
+    unless you want them `if_in_doubt`.
     To save time, pass the paths at which any of those trees differs as `changed`.
     """
     rules = files.read(RULES_PATH)
     found = _Checker(rules, files).run(changed)
+    new = set(found)
     for old in since:
-        if found:  # Today's rules judge all versions, so a new rule finds nothing new.
-            found = _beyond(found, _Checker(rules, old).run(changed), by="rule")
-        if found and (old_rules := old.read(RULES_PATH)) != rules:
-            # A file or a field may have been renamed together with its rule.
-            found = _beyond(found, _Checker(old_rules, old).run(changed), by="kind")
-    return found
+        # Today's rules judge all versions, so a new rule finds nothing new. The old rules do so
+        # too, because a file or a field may have been renamed together with its rule.
+        for judge in dict.fromkeys((rules, old.read(RULES_PATH))):
+            if not new:
+                return []
+            before = _Checker(judge, old).run(changed)
+            new &= _beyond(found, before, old, by="rule" if judge == rules else "kind")
+            if not if_in_doubt:
+                unchecked = {(each.path, each.rule) for each in before if not each.values}
+                new = {each for each in new if (each.path, each.rule) not in unchecked}
+    return [each for each in found if each in new]
 
 
-def _beyond(new: list[Violation], old: list[Violation], *, by: str) -> list[Violation]:
-    """Return all places of the values that are wrong more often than they were.
+def _beyond(new: list[Violation], old: list[Violation], was: Snapshot, by: str) -> set[Violation]:
+    """Return all places of the values that are wrong more often than in the tree that `was`.
 
-    A file that couldn't be checked may have had any violation, so its repair makes none new.
+    A mistake stays old in a new file, and a broken reference in any file that its record moves to.
     """
-    key, scope = attrgetter(by, "values"), attrgetter("path", "rule")
-    unchecked = {scope(each) for each in old if not each.values}
-    surplus = Counter(map(key, new)) - Counter(map(key, old))
-    return [each for each in new if key(each) in surplus and scope(each) not in unchecked]
+
+    def more_often(*fields: str) -> set[Violation]:
+        key = attrgetter(*fields)
+        surplus = Counter(map(key, new)) - Counter(map(key, old))
+        return {each for each in new if key(each) in surplus}
+
+    existed = cache(lambda path: was.read(path_bytes("path", path)) is not None)
+    return more_often(by, "values") | {
+        each
+        for each in more_often(by, "values", "path")
+        if not (each.kind == "refers-to" and each.values) and existed(each.path)
+    }
 
 
 class _Checker:

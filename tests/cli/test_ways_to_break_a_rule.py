@@ -16,6 +16,8 @@ import pytest
 from pyvcs import Repository
 from pyvcs.api.repository import replica_of
 from pyvcs.errors import FailedCheck
+from pyvcs.history.violations import may_refuse
+from pyvcs.operations.steps.broken_files import MAX_PARSED_BYTES
 from support.people import ADA
 from support.replication.servers import client_of, new_token, serving
 from support.terminals.terminal import Terminal
@@ -227,6 +229,30 @@ def test_check_works_in_a_folder_of_git(ann: Terminal) -> None:
     assert below.run("check", "--since", "missing", check=False).code == 4
 
 
+def test_the_repair_of_an_invalid_file_names_what_it_may_have_hidden(ann: Terminal) -> None:
+    ann.write("members.json", "{")
+    ann.run("commit", "--no-verify", "-am", "half saved")
+    assert "'green'" in ann.commit("repair", {"members.json": members(dan="green")}).err
+
+
+def test_check_takes_no_conflict_markers_for_data(ann: Terminal) -> None:
+    ann.commit("ours", {"members.json": members(ann="red", eve="pink", dan="grey")})
+    assert ann.run("merge", "dan", check=False).code == 1
+    assert "<<<<<<<" in ann.read("members.json")
+    found = json.loads(ann.run("check", "--json", check=False).out)
+    assert [each["values"] for each in found] == [["pink"]]
+
+
+def test_a_word_in_the_rules_is_no_rule(ann: Terminal) -> None:
+    """Otherwise, saves would take turns, which not every bucket supports."""
+    text = RULES.partition("refers-to")[0] + 'identity = "unique_id"  # These are unique.\n'
+    ann.commit("no checks", {".pyvcs.toml": text})
+    with Repository.open(ann.folder) as repository:
+        replica = replica_of(repository)
+        tips = (replica.refs.tips[branch] for branch in ("main", "dan"))
+        assert [may_refuse(replica.store, tip) for tip in tips] == [False, True]
+
+
 def test_a_new_rule_shows_its_typo(ann: Terminal) -> None:
     typos = RULES.replace("teams", "taems") + '[[file.place]]\npointer = ""\nunique = "emial"\n'
     told = ann.commit("typos", {".pyvcs.toml": typos}).err
@@ -250,3 +276,9 @@ def test_a_commit_warns_once_of_a_file_that_it_breaks(
     versions = (broken, valid, valid + "\n", broken, broken * 2)
     told = [ann.commit("edit", {path: content}).err for content in versions]
     assert [f"{path} can no longer be parsed" in text for text in told] == [0, 0, 0, 1, 0]
+
+
+def test_a_commit_parses_no_large_yaml_file_without_a_rule(ann: Terminal) -> None:
+    comment = "#" * MAX_PARSED_BYTES
+    told = [ann.commit("edit", {"a.yaml": f"{text} {comment}"}).err for text in ("[]", "[")]
+    assert "parsed" not in told[1]

@@ -28,7 +28,7 @@ def read_in(store: ObjectReader, commit: Oid | None, path: bytes) -> bytes | Non
 
 def may_refuse(store: ObjectReader, commit: Oid | None) -> bool:
     """Return False if a commit has no rule that refuses data. This loads no parser."""
-    return bool(re.search(rb"unique|refers-to", read_in(store, commit, RULES_PATH) or b""))
+    return bool(re.search(rb"(unique|refers-to)\W*=", read_in(store, commit, RULES_PATH) or b""))
 
 
 def snapshot_of(store: ObjectReader, commit: Oid | None) -> Snapshot:
@@ -41,7 +41,9 @@ def snapshot_of(store: ObjectReader, commit: Oid | None) -> Snapshot:
     )
 
 
-def violations_in(store: ObjectReader, commit: Oid, since: Collection[Oid] = ()) -> list[Violation]:
+def violations_in(
+    store: ObjectReader, commit: Oid, since: Collection[Oid] = (), *, if_in_doubt: bool = False
+) -> list[Violation]:
     """Return the violations of a commit, except those that one of the commits `since` has, too."""
     if not re.search(rb"unique|refers-to|identity", read_in(store, commit, RULES_PATH) or b""):
         return []
@@ -49,7 +51,8 @@ def violations_in(store: ObjectReader, commit: Oid, since: Collection[Oid] = ())
 
     changed = {each.path for old in since for each in commit_differences(store, old, commit)}
     older = [snapshot_of(store, old) for old in since]
-    return violations(snapshot_of(store, commit), older, changed if since else None)
+    files = snapshot_of(store, commit)
+    return violations(files, older, changed if since else None, if_in_doubt=if_in_doubt)
 
 
 def describe_violations(subject: str, found: Sequence[Violation]) -> str:

@@ -17,6 +17,7 @@ from pyvcs.queries.revision import resolve_commit
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
 from pyvcs.transaction import recover_checkout
+from pyvcs.worktree.marked_files import unmarked_content
 
 
 def has_checks(files: Snapshot) -> bool:
@@ -37,9 +38,14 @@ def files_in_pyvcs(replica: Replica, revision: str | None) -> Snapshot:
         return snapshot_of(replica.store, resolve_commit(replica, revision or "HEAD"))
     recover_checkout(replica)
     paths = set(WorktreeScan(replica, replica.refs.position.commit).below(b""))
-    return Snapshot(
-        lambda: paths, lambda path: replica.worktree.read(path) if path in paths else None
-    )
+
+    def read(path: bytes) -> bytes | None:
+        content = replica.worktree.read(path) if path in paths else None
+        return content and (
+            unmarked_content(replica.store, replica.worktree, path, content) or content
+        )
+
+    return Snapshot(lambda: paths, read)
 
 
 @contextmanager

@@ -205,3 +205,44 @@ def test_an_unsupported_rule_is_invalid_but_changes_no_merge(rule: str) -> None:
         read_rules(content)
     in_effect = rules_in_effect(content)
     assert (in_effect.error, len(in_effect.skipped)) == ("", 1)
+
+
+ONCE, TWICE = "email\na\n", "email\na\na\n"
+
+
+@pytest.mark.parametrize(
+    ("place", "old", "now", "paths"),
+    [
+        (UNIQUE, (TWICE, ONCE), (ONCE, TWICE), ["b.csv"]),
+        (UNIQUE, ("x\n1\n", ONCE), (ONCE, "x\n1\n"), ["b.csv"]),
+        (UNIQUE, (TWICE,), (ONCE, TWICE), []),  # The old rows have moved to an archive.
+        (TEAM, ("team\nblue\n", "team\nred\n"), ("team\nred\n", "team\nblue\n"), []),
+    ],
+)
+def test_a_repair_excuses_no_mistake_in_another_file(
+    place: str, old: tuple[str, ...], now: tuple[str, ...], paths: list[str]
+) -> None:
+    before, after = (
+        tree(rules("?.csv", place), dict(zip(("a.csv", "b.csv"), contents, strict=False)))
+        for contents in (old, now)
+    )
+    assert [each.path for each in violations(after, [before])] == paths
+
+
+def test_an_edit_of_the_rules_lets_no_old_mistake_excuse_a_new_one() -> None:
+    text = rules("a.csv", TEAM, 'pointer = "/*/coach"\nrefers-to = "#/*/id"')
+    old = tree(text, {"a.csv": "id,team,coach\n1,2,1\n"})
+    [new] = violations(tree(text + "# why\n", {"a.csv": "id,team,coach\n1,2,2\n"}), [old])
+    assert new.pointer == "/#2/coach"
+
+
+@pytest.mark.parametrize(("encoding", "letters"), [("cp1251", "ЃЌЃ"), ("shift_jis", "山抗蹴抗")])
+def test_letters_of_any_code_page_stay_distinct(encoding: str, letters: str) -> None:
+    content = "\n".join(["email", *letters]).encode(encoding)
+    assert len(violations(tree(rules("m.csv", UNIQUE), {"m.csv": content}))) == 1
+
+
+@pytest.mark.parametrize("time", ["2027-01-01T10:00:00", "2027-01-01T10:00:00Z", "2027-01-01"])
+def test_a_time_in_toml_equals_that_in_a_table(time: str) -> None:
+    files: dict[str, str | bytes] = {"a.toml": f"a.team = {time}", "teams.csv": f"id\n{time}\n"}
+    assert violations(tree(rules("a.toml", TEAM), files)) == []

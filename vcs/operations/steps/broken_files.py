@@ -13,6 +13,9 @@ from pyvcs.objects.store.tree_files import file_at
 from pyvcs.paths.path_text import path_text, printable
 from pyvcs.replica import Replica
 
+MAX_PARSED_BYTES = 1024 * 1024
+"""YAML and TOML are slow to parse, and larger files mostly come from a program."""
+
 
 def warn_of_broken_files(replica: Replica, oid: Oid, changed: Iterable[bytes]) -> None:
     """Name the `changed` files that can be parsed in the parents of a commit, but not in it."""
@@ -20,7 +23,8 @@ def warn_of_broken_files(replica: Replica, oid: Oid, changed: Iterable[bytes]) -
 
     def content_in(commit: Oid, path: bytes) -> bytes | None:
         file = file_at(store, store.commit(commit).tree, path)
-        return store.blob_up_to(file.oid, MAX_MERGE_BYTES) if file and file.mode.is_file else None
+        limit = MAX_PARSED_BYTES if format_of(path) in ("yaml", "toml") else MAX_MERGE_BYTES
+        return store.blob_up_to(file.oid, limit) if file and file.mode.is_file else None
 
     with suppress(Corrupt, ObjectMissing):  # The commit is made, so the command must not fail.
         parents = store.commit(oid).parents
