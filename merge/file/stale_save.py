@@ -52,15 +52,15 @@ def old_copy_of(path: bytes, *, olds: Sequence[bytes], arrived: bytes, save: byt
     if not save or any(map(is_binary, texts)) or not any(undoes):
         return None
     for *old_parts, arrived_parts, saved_parts in _readings(path, texts):
-        index = _nearest(old_parts, saved_parts)
-        if _is_stale(old_parts[index], arrived_parts, saved_parts):
-            return index
+        for index in _nearest_first(old_parts, saved_parts):
+            if _is_stale(old_parts[index], arrived_parts, saved_parts):
+                return index
     return None
 
 
 def nearest_version(versions: Sequence[bytes], save: bytes) -> int:
     """Return which of the `versions` differs from a save in the fewest lines."""
-    return _nearest(list(map(_lines, versions)), _lines(save))
+    return _nearest_first(list(map(_lines, versions)), _lines(save))[0]
 
 
 def undoes_a_line(*, old: bytes, arrived: bytes, save: bytes) -> bool:
@@ -104,9 +104,9 @@ def _first_words(parts: Iterable[_Part]) -> set[bytes]:
     return {word[0] for part in parts if (word := _WORD.search(part.item or part.text))}
 
 
-def _nearest(versions: Sequence[_Parts], save: _Parts) -> int:
+def _nearest_first(versions: Sequence[_Parts], save: _Parts) -> list[int]:
     distances = [(version - save).total() + (save - version).total() for version in versions]
-    return distances.index(min(distances))
+    return sorted(range(len(versions)), key=distances.__getitem__)
 
 
 def _in_utf8(content: bytes) -> bytes:

@@ -64,3 +64,9 @@ def test_the_editor_may_save_in_another_form(encoding: str, *, is_stale: bool) -
 def test_the_old_copy_is_the_nearest_version() -> None:
     olds = [b"tent\n", b"tent\nmap\n", b"tent\nmap\nrope\n"]
     assert old_copy_of(b"a", olds=olds, arrived=olds[2] + b"lamp\n", save=b"hut\nmap\n") == 1
+
+
+def test_an_own_edit_may_bring_the_save_nearer_to_an_older_version() -> None:
+    olds = [b"tent\n", b"tent\nmap\nrope\n"]
+    arrived, save = b"lamp\n" + olds[1], b"tent\nmap\nstove\n"
+    assert old_copy_of(b"a", olds=olds, arrived=arrived, save=save) == 1
