@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
@@ -11,19 +12,15 @@ from pyvcs.conflicts import open_conflicts
 from pyvcs.conflicts.current_content import CurrentContents
 from pyvcs.conflicts.describe import ConflictDetails, describe_conflicts
 from pyvcs.conflicts.former_keys import former_key
-from pyvcs.conflicts.messages import reopened_sentence
-from pyvcs.conflicts.moved_records import following_moves
+from pyvcs.conflicts.messages import conflict_location, reopened_sentence
 from pyvcs.conflicts.plan_resolutions import chosen_content, conflict_file_of
-from pyvcs.conflicts.planned_files import CommittedFiles, PlannedFiles
+from pyvcs.conflicts.planned_files import CommittedFiles, PlannedFiles, UnmarkedFiles
 from pyvcs.errors import RevisionUnknown
 from pyvcs.ext.live.choices import resolution_of_choice, side_numbers, still_fits
 from pyvcs.ext.live.document_conflicts import in_file_json, side_excerpt
 from pyvcs.ext.server.browse.answered import rival_answers
 from pyvcs.ext.server.browse.files import file_changes, hunks, preview
-from pyvcs.ext.server.browse.merging import (
-    UnmarkedFiles,
-    in_worktree_json,
-)
+from pyvcs.ext.server.browse.merging import in_worktree_json
 from pyvcs.ext.server.browse.rows import present_header, row_json
 from pyvcs.ext.server.browse.table_views import diff_json, dropped_json
 from pyvcs.ext.server.browse.tables import rows_below
@@ -38,10 +35,13 @@ from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.result import ConflictKind, Suggestion
 from pyvcs.merge.table.preamble import first_header
 from pyvcs.objects.oid import Oid
+from pyvcs.paths.path_text import in_quotes
 from pyvcs.queries.diff import diff_commits, with_renames
 from pyvcs.queries.pathspec import Pathspec
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.replica import Replica
+
+_log = logging.getLogger(__name__)
 
 
 def cards_of(
@@ -50,34 +50,33 @@ def cards_of(
     """Describe some conflicts of a commit, or else of the working tree."""
     replica = documents.replica
     files = UnmarkedFiles(replica) if commit is None else CommittedFiles(replica, commit)
-    followed = following_moves(files, selected)
-    described = zip(selected, describe_conflicts(replica, followed, commit), strict=True)
     current = CurrentContents(files)
     answers = rival_answers(replica, commit, selected) if commit else {}
     cards: dict[OpenConflict, dict[str, Json]] = {}
-    for conflict, details in described:
-        if conflict in answers:
-            answered = _with_writers(replica, details, answers[conflict])
-            cards[conflict] = _conflict(documents, files, current, answered) | {
-                "message": reopened_sentence(answered.conflict),
-                "reopened": True,
-            }
-        else:
-            cards[conflict] = _conflict(documents, files, current, details)
+    for path in {conflict.path for conflict in selected}:
+        in_file = [conflict for conflict in selected if conflict.path == path]
+        try:
+            described = describe_conflicts(replica, in_file, commit)
+            for each, details in zip(in_file, described, strict=True):
+                cards[each] = _conflict(documents, files, current, details, answers.get(each, ()))
+        except Exception:  # Whatever is wrong with one file, you can still resolve the others.
+            _log.exception("cannot show the conflicts in %s", in_quotes(path))
+            cards |= {each: _without_sides(each) for each in in_file}
     return cards
 
 
-def _with_writers(
-    replica: Replica, details: ConflictDetails, commits: Sequence[Oid]
-) -> ConflictDetails:
-    """Return a conflict as if some commits had written its sides."""
-    hunk = details.conflict.hunk
-    stored, shown = [], []
-    for side, described, commit in zip(hunk.sides, details.sides, commits, strict=True):
-        stored.append(replace(side, origins=(commit_origin(replica.store, commit),)))
-        shown.append(replace(described, commit=commit))
-    conflict = replace(details.conflict, hunk=replace(hunk, sides=tuple(stored)))
-    return replace(details, conflict=conflict, sides=tuple(shown))
+def _without_sides(conflict: OpenConflict) -> dict[str, Json]:
+    """Return what a card needs at least. That has nothing to choose from."""
+    return {
+        "id": conflict.hunk.id,
+        "fingerprint": conflict.fingerprint,
+        "path": path_json(conflict.path),
+        "pointer": conflict.pointer,
+        "kind": conflict.kind.value,
+        "message": f"This page can't show the conflict about {conflict_location(conflict)}",
+        "records": [],
+        "sides": [],
+    }
 
 
 def cards_in_merge(
@@ -134,8 +133,13 @@ def resolution_of(
 
 
 def _conflict(
-    documents: Documents, files: PlannedFiles, current: CurrentContents, details: ConflictDetails
+    documents: Documents,
+    files: PlannedFiles,
+    current: CurrentContents,
+    details: ConflictDetails,
+    answers: Sequence[Oid],
 ) -> dict[str, Json]:
+    """Return a card. If it has reopened, `answers` has the commit that chose each side."""
     conflict = details.conflict
     file = conflict_file_of(files, conflict)
     stored = table_header(file, conflict)
@@ -151,8 +155,9 @@ def _conflict(
     def fits_json(take: Json) -> dict[str, Json]:
         return {"fits": still_fits(files, current, details, take)}
 
+    credited = _with_writers(documents.replica, details, answers) if answers else details
     sides = [
-        _side(documents, details, number)
+        _side(documents, credited, number)
         | content_json(details.sides[number - 1].content, details.sides[number - 1].rows)
         | fits_json(number)
         for number in side_numbers(details)
@@ -161,13 +166,8 @@ def _conflict(
     text_fits = conflict.form is ConflictForm.VALUES or any(side["fits"] for side in sides)
     is_cut = any(side.get("cut") for side in sides)
     is_shown_whole = not (is_cut or details.is_about_lookalikes)
-    shape: dict[str, Json] = {
-        "id": conflict.hunk.id,
-        "fingerprint": conflict.fingerprint,
+    shape = _without_sides(conflict) | {
         "state": current.state(conflict),
-        "path": path_json(conflict.path),
-        "pointer": conflict.pointer,
-        "kind": conflict.kind.value,
         "message": details.sentence,
         "records": list(details.records),
         **in_file_json(details),
@@ -176,6 +176,8 @@ def _conflict(
         # A typed value would also replace what isn't shown.
         "accepts_text": accepts_text(file, conflict) and is_shown_whole and text_fits,
     }
+    if answers:
+        shape |= {"message": reopened_sentence(credited.conflict), "reopened": True}
     if current.is_edited(conflict):
         shape["current"] = content_json(conflict.readable(current.of(conflict) or b""))
     if edit := _edit_against_deletion(documents, files, details):
@@ -205,6 +207,19 @@ def _conflict(
         suggested = _value(guess.value) | fits_json("suggestion")
         shape["suggestion"] = {"name": guess.name, "why": guess.why, **suggested}
     return shape
+
+
+def _with_writers(
+    replica: Replica, details: ConflictDetails, commits: Sequence[Oid]
+) -> ConflictDetails:
+    """Return a conflict as if some commits had written its sides. No conflict file has that."""
+    hunk = details.conflict.hunk
+    stored, shown = [], []
+    for side, described, commit in zip(hunk.sides, details.sides, commits, strict=True):
+        stored.append(replace(side, origins=(commit_origin(replica.store, commit),)))
+        shown.append(replace(described, commit=commit))
+    conflict = replace(details.conflict, hunk=replace(hunk, sides=tuple(stored)))
+    return replace(details, conflict=conflict, sides=tuple(shown))
 
 
 def _edit_against_deletion(

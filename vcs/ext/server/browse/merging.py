@@ -12,7 +12,7 @@ from functools import partial
 
 from pyvcs.conflicts.open_conflicts import conflicts_listed_in
 from pyvcs.conflicts.plan_resolutions import SideChoice
-from pyvcs.conflicts.planned_files import CommittedFiles, PlannedFiles
+from pyvcs.conflicts.planned_files import CommittedFiles, UnmarkedFiles
 from pyvcs.conflicts.removed_markers import shown_ids
 from pyvcs.errors import Usage
 from pyvcs.ext.server.browse.identity import requested_key
@@ -32,19 +32,9 @@ from pyvcs.operations.resolve.in_worktree import (
 )
 from pyvcs.operations.resolve.on_branch import conflict_among, resolution_does_not_fit
 from pyvcs.replica import Replica
-from pyvcs.worktree.marked_files import has_own_markers, unmark, unmarked_content
+from pyvcs.worktree.marked_files import has_own_markers, unmark
 
 _CHOICES: dict[str, SideChoice | None] = {"base": "base", "both": "both", "current": None}
-
-
-class UnmarkedFiles(PlannedFiles):
-    """The working files without their markers, for a conflict that is newer than the draft."""
-
-    def read(self, path: bytes) -> bytes | None:
-        """Return a file's content, or None if it is missing or was edited inside its markers."""
-        content = super().read(path)
-        replica = self.replica
-        return content and unmarked_content(replica.store, replica.worktree, path, content)
 
 
 def draft_on(documents: Documents, branch: str) -> Oid | None:
