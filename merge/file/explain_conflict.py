@@ -80,13 +80,13 @@ def explain_conflict(
         return f"{authors.all} added items to {location} that look alike: they share {shared}"
     if is_review_of_stray_alias(kind, base, sides):
         return (
-            f"one side wrote an alias at {location}, while the other removed its anchor or gave"
-            " that name to another value; the alias was replaced with a copy of the value that its"
-            " writer saw, so check that copy"
+            f"{authors.one} wrote an alias at {location}, while the other removed its anchor or"
+            " gave that name to another value; the alias was replaced with a copy of the value that"
+            " its writer saw, so check that copy"
         )
     if is_review_of_aliases(kind, base, sides):
         return (
-            f"one side changed the aliases of {location}, while the other edited an anchor"
+            f"{authors.one} changed the aliases of {location}, while the other edited an anchor"
             " or an override; choose whether that edit applies here"
         )
     if is_review_of_counter(kind, base, sides):
@@ -96,8 +96,8 @@ def explain_conflict(
         )
     if kind is ConflictKind.REVIEW and have_passed_on_keys(base, sides):
         return (
-            f"one side moved objects to other keys of {location}, while the other edited one of"
-            " them; the edit has stayed with its key, so check that it is in the right object"
+            f"{authors.one} moved objects to other keys of {location}, while the other edited one"
+            " of them; the edit has stayed with its key, so check that it is in the right object"
         )
     if kind is ConflictKind.VALUE and are_renumbered([base, *sides]):
         return (
@@ -106,7 +106,7 @@ def explain_conflict(
         )
     if is_edit_of_renamed_key(kind, base, sides):
         return (
-            f"one side renamed a key to {location}, while the other edited its value;"
+            f"{authors.one} renamed a key to {location}, while the other edited its value;"
             " choose the value for the new key"
         )
     return ""

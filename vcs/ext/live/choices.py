@@ -50,7 +50,9 @@ def still_fits(
     conflict = details.conflict
     if not isinstance(files, CommittedFiles) or files.commit is None:
         return True
-    if current.of(conflict) is not None and not current.is_edited(conflict):
+    now = current.of(conflict)
+    is_deleted_since = now == b"" != conflict.hunk.shown
+    if now is not None and not (is_deleted_since or current.is_edited(conflict)):
         return True  # Each trial parses the file.
     trial = TrialFiles(files.replica, files.commit)
     try:

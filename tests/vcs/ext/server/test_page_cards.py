@@ -113,6 +113,27 @@ def test_you_see_and_choose_each_disputed_cell_on_a_phone(
     assert ada.run("status", "--short").out == ""
 
 
+def test_an_open_form_follows_the_cells_that_you_choose(browser: Any, tmp_path: Path) -> None:
+    def table(row: str) -> dict[str, bytes]:
+        return {"a.csv": f"sku,name,town,qty\nA1,{row}\nA2,Al,Ayr,1\n".encode("cp1252")}
+
+    rows = "Zoë,Rye,4", "Zoé,Genève,40", "Zoa,Genève ,41"
+    ada = diverged(tmp_path, list(map(table, rows)))
+    ada.run("pull", check=False)
+    with owners_page(browser, ada) as page:
+        page.locator("#waiting a").click()
+        card = page.locator(".conflict")
+        type_into(card, name="Zoë B", town="Ely")
+        card.get_by_role("button", name="Incoming: 41").click()
+        expect(card.get_by_label("qty")).to_have_value("41")
+        expect(card.get_by_label("town")).to_have_value("Ely")
+        card.get_by_role("button", name="Incoming: Genève␣").click()
+        expect(card.get_by_label("town")).to_have_value("Genève ")
+        submit(card)
+        expect(card).to_have_count(0)
+    assert files_in(ada.folder) == table("Zoë B,Genève ,41")
+
+
 def test_you_edit_a_row_that_has_crlf_in_its_cells(browser: Any, tmp_path: Path) -> None:
     def table(fee: int, note: bytes = b"hot") -> dict[str, bytes]:
         row = b'tea;"in\r\na pot";"%s\r\nor cold";%d\r\n' % (note, fee)

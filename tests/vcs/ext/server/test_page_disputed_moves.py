@@ -60,7 +60,8 @@ def test_each_button_of_a_move_leaves_the_card_in_one_list(
     person = visit()
     person.go(address)
     page = person.page
-    expect(page.locator(".conflict")).to_contain_text('"/doing"')
+    for name in "todo", "doing", "done":
+        expect(page.get_by_role("button", name=f"Put it in “{name}”")).to_have_count(1)
     expect(page.get_by_text("Type another value")).to_have_count(0)
     shown = stored(replica)
     page.get_by_role("button", name="Resolve as it is now").click()
@@ -73,6 +74,41 @@ def test_each_button_of_a_move_leaves_the_card_in_one_list(
         page.reload()
         press(page, "choose its list", choice, left=0)
         assert stored(replica) == wanted
+
+
+@pytest.mark.parametrize("view", ["conflicts", "live form"])
+def test_a_list_has_one_button_with_its_name(replica: Replica, visit: Visit, view: str) -> None:
+    address, rules = VIEWS[view]
+    dispute(replica, "into a deleted column", rules)
+    person = visit()
+    person.go(address)
+    buttons = person.page.locator(".conflict .sides button")
+    expect(buttons).to_have_count(2)
+    expect(buttons.filter(has_text="Put it in “todo / cards”")).to_have_count(1)
+    buttons.filter(has_text="Put it in “doing / cards”").click()
+    expect(buttons).to_have_count(0)
+    assert stored(replica) == {"todo": [JAM], "doing": [TEA]}
+
+
+@pytest.mark.parametrize("view", ["conflicts", "live form"])
+def test_an_order_shows_the_names_of_its_items(replica: Replica, visit: Visit, view: str) -> None:
+    def board(order: str) -> dict[str, bytes]:
+        cards = [{"id": key, "title": f"<{key}> card", "hours": 1} for key in order]
+        return {"board.json": json.dumps({"todo": cards}).encode()}
+
+    address, rules = VIEWS[view]
+    base = board("abcd") | ({".pyvcs.toml": rules.encode()} if rules else {})
+    start = commit_changes(replica, "start", base, author=ADA)
+    commit_changes(replica, "hers", board("bacd"), onto=start, author=ADA)
+    commit_changes(replica, "his", board("acbd"), onto=start, author=BOB)
+    person = visit()
+    person.go(address)
+    his = person.page.locator(".conflict .side", has_text="Bob")
+    expect(his.locator("pre")).to_contain_text("<a> card\n<c> card\n<b> card")
+    press(person.page, "choose an order", "Bob", left=0)
+    if rules:
+        person.sees_state("Saved")
+    assert [card["id"] for card in stored(replica)["todo"]] == list("acbd")
 
 
 @pytest.mark.parametrize("view", ["conflicts", "draft", "live form"])

@@ -80,7 +80,7 @@ def test_a_large_table_is_text() -> None:
         (MENU, b"name,hot,price\ntea,yes,2\npie,,4\n", "name,None>hot,price tea,,2>tea,yes,2"),
         (b"name,hot,price\ntea,yes,2\npie,,4\n", MENU, "name,price,hot>None"),
         (MENU, b"name,price\npie,4\ntea,2\n", "name,price rows"),
-        (MENU + b"jam,\xa3\n", MENU + b"jam,\xa5\n", r"name,price jam,\xa3>jam,\xa5"),
+        (MENU + b"jam,\xa3\n", MENU + b"jam,\xa5\n", "name,price jam,£>jam,¥"),
     ],
 )
 def test_a_diff_has_rows_and_columns(old: bytes | None, new: bytes | None, rows: str) -> None:

@@ -17,7 +17,7 @@ from pyvcs.conflicts.plan_resolutions import chosen_content, conflict_file_of
 from pyvcs.conflicts.planned_files import CommittedFiles, PlannedFiles, UnmarkedFiles
 from pyvcs.errors import RevisionUnknown
 from pyvcs.ext.live.choices import resolution_of_choice, side_numbers, still_fits
-from pyvcs.ext.live.document_conflicts import in_file_json, side_excerpt
+from pyvcs.ext.live.document_conflicts import in_file_json, list_names, side_excerpt
 from pyvcs.ext.server.browse.answered import rival_answers
 from pyvcs.ext.server.browse.files import file_changes, hunks, preview
 from pyvcs.ext.server.browse.merging import in_worktree_json
@@ -33,9 +33,9 @@ from pyvcs.merge.conflicts.value_hunks import decode_content
 from pyvcs.merge.file_format import format_of
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.result import ConflictKind, Suggestion
+from pyvcs.merge.table.named_rows import text_of
 from pyvcs.merge.table.preamble import first_header
 from pyvcs.objects.oid import Oid
-from pyvcs.paths.path_text import in_quotes
 from pyvcs.queries.diff import diff_commits, with_renames
 from pyvcs.queries.pathspec import Pathspec
 from pyvcs.queries.worktree_scan import WorktreeScan
@@ -59,10 +59,23 @@ def cards_of(
             described = describe_conflicts(replica, in_file, commit)
             for each, details in zip(in_file, described, strict=True):
                 cards[each] = _conflict(documents, files, current, details, answers.get(each, ()))
-        except Exception:  # Whatever is wrong with one file, you can still resolve the others.
-            _log.exception("cannot show the conflicts in %s", in_quotes(path))
+        except Exception:  # noqa: BLE001 - Whatever it is, you can still resolve the other files.
+            _log.exception("cannot show the conflicts in %r", path_json(path))
             cards |= {each: _without_sides(each) for each in in_file}
     return cards
+
+
+def _with_writers(
+    replica: Replica, details: ConflictDetails, commits: Sequence[Oid]
+) -> ConflictDetails:
+    """Return a conflict as if some commits had written its sides."""
+    hunk = details.conflict.hunk
+    stored, shown = [], []
+    for side, described, commit in zip(hunk.sides, details.sides, commits, strict=True):
+        stored.append(replace(side, origins=(commit_origin(replica.store, commit),)))
+        shown.append(replace(described, commit=commit))
+    conflict = replace(details.conflict, hunk=replace(hunk, sides=tuple(stored)))
+    return replace(details, conflict=conflict, sides=tuple(shown))
 
 
 def _without_sides(conflict: OpenConflict) -> dict[str, Json]:
@@ -73,8 +86,7 @@ def _without_sides(conflict: OpenConflict) -> dict[str, Json]:
         "path": path_json(conflict.path),
         "pointer": conflict.pointer,
         "kind": conflict.kind.value,
-        "message": f"This page can't show the conflict about {conflict_location(conflict)}",
-        "records": [],
+        "message": f"This page can't show {conflict_location(conflict)}. Run `pyvcs conflicts`.",
         "sides": [],
     }
 
@@ -139,7 +151,6 @@ def _conflict(
     details: ConflictDetails,
     answers: Sequence[Oid],
 ) -> dict[str, Json]:
-    """Return a card. If it has reopened, `answers` has the commit that chose each side."""
     conflict = details.conflict
     file = conflict_file_of(files, conflict)
     stored = table_header(file, conflict)
@@ -155,6 +166,7 @@ def _conflict(
     def fits_json(take: Json) -> dict[str, Json]:
         return {"fits": still_fits(files, current, details, take)}
 
+    # No conflict file has such a conflict, so it only tells who chose the sides of a reopened one.
     credited = _with_writers(documents.replica, details, answers) if answers else details
     sides = [
         _side(documents, credited, number)
@@ -171,6 +183,7 @@ def _conflict(
         "message": details.sentence,
         "records": list(details.records),
         **in_file_json(details),
+        "lists": list_names(details),
         "sides": list(sides),
         "lookalikes": details.is_about_lookalikes,
         # A typed value would also replace what isn't shown.
@@ -188,6 +201,8 @@ def _conflict(
             shape["removal"] = {"side": problem.actor + 1, "columns": len(problem.about)}
     if stored and header and not is_cut:
         shape |= row_json(files, conflict, stored=stored, present=header)
+        if "row_columns" in shape and text_fits:  # Unlike lines, a row needn't be in UTF-8.
+            shape["accepts_text"] = True
         shape["columns"] = list(header.cells)
         shape["key"] = list(_key_of_rows(details))
     is_renamed = conflict.kind in (ConflictKind.RENAME_RENAME, ConflictKind.RENAME_DELETE)
@@ -207,19 +222,6 @@ def _conflict(
         suggested = _value(guess.value) | fits_json("suggestion")
         shape["suggestion"] = {"name": guess.name, "why": guess.why, **suggested}
     return shape
-
-
-def _with_writers(
-    replica: Replica, details: ConflictDetails, commits: Sequence[Oid]
-) -> ConflictDetails:
-    """Return a conflict as if some commits had written its sides. No conflict file has that."""
-    hunk = details.conflict.hunk
-    stored, shown = [], []
-    for side, described, commit in zip(hunk.sides, details.sides, commits, strict=True):
-        stored.append(replace(side, origins=(commit_origin(replica.store, commit),)))
-        shown.append(replace(described, commit=commit))
-    conflict = replace(details.conflict, hunk=replace(hunk, sides=tuple(stored)))
-    return replace(details, conflict=conflict, sides=tuple(shown))
 
 
 def _edit_against_deletion(
@@ -287,7 +289,7 @@ def _lines(file: ConflictFile, conflict: OpenConflict, content: bytes) -> dict[s
     """Return the `lines` to show. Unless they are `cut`, add their `text`."""
     shape = hunks(side_excerpt(file, conflict.hunk, content))
     if not shape["cut"]:
-        shape["text"] = content.decode("utf-8-sig", "replace")
+        shape["text"] = text_of(content).removeprefix("\ufeff")
     return shape
 
 

@@ -13,8 +13,8 @@ from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.table.dialect import dialect_of, spelled, unquoted, without_ending
 from pyvcs.merge.table.keyed_table import KeyedTable
-from pyvcs.merge.table.named_rows import NamedRows
-from pyvcs.merge.text.lines import CRLF, LF
+from pyvcs.merge.table.named_rows import NamedRows, text_of
+from pyvcs.merge.text.lines import CRLF, LF, is_utf8
 from pyvcs.merge.values.selector import step_for
 
 
@@ -39,7 +39,7 @@ def row_json(
     cells: list[Json] = []
     rules = rules_of_file(files.replica, files.commit, conflict.path)
     if len(rows) == len(sides) and not rules.has_whole_rows:
-        titles = NamedRows(KeyedTable(stored.text.encode()), ()).columns
+        titles = NamedRows(KeyedTable(stored.content), ()).columns
         for title, position, *values in zip(titles, positions, *rows, strict=False):
             if position is not None and len(set(values)) > 1:
                 cells.append({"column": position, "pointer": f"/*/{step_for(title)}"})
@@ -63,8 +63,10 @@ def _positions(stored: Sequence[str], present: Sequence[str]) -> list[int | None
     return [position(index, name) for index, name in enumerate(stored)]
 
 
-def written_row(header: Row | None, conflict: OpenConflict, values: Sequence[Json]) -> str:
-    """Return the text of a row with some values. For None, a cell stays. Raises Usage.
+def written_row(
+    header: Row | None, conflict: OpenConflict, values: Sequence[Json], table: bytes
+) -> bytes:
+    """Return a row with some values. For None, a cell stays. Raises Usage.
 
     A value that a side has keeps its bytes, and a new one the quotes and line ends of its cell.
     """
@@ -74,25 +76,31 @@ def written_row(header: Row | None, conflict: OpenConflict, values: Sequence[Jso
         raise Usage("this conflict is not about a row", hint="send a `text`")
     if len(values) != len(header.cells) or not all(isinstance(v, str | None) for v in values):
         raise Usage(f"a row needs {len(header.cells)} strings")
-    dialect = dialect_of([header.text.encode() + sides[0]])
+    dialect = dialect_of([header.content + sides[0]])
     if any(len(dialect.rows(side)) > 1 for side in sides):
         raise Usage("this conflict is about several rows", hint="send a `text`")
+    encoding = "utf-8" if is_utf8(table) else "cp1252"
+    special = {each for each in "".join(map(str, values)) if not each.isascii()}
+    if encoding != "utf-8" and not special <= set(text_of(table)):  # The code page is a guess.
+        raise Usage(
+            "this table is not in UTF-8, so you can only type characters that it has",
+            hint="write that value into the file yourself",
+        )
     old = dict(enumerate(dialect.spelled_cells(hunk.base)))
     cells = []
     for column, value in enumerate(values):
         versions = [dialect.spelled_cells(side)[column] for side in sides]
         # A side may have changed only the quotes of a cell.
         versions.sort(key=lambda cell: cell == old.get(column))
-        is_typed = isinstance(value, str)
-        cells.append(_cell(str(value), versions, dialect.delimiter) if is_typed else versions[0])
+        typed = value.encode(encoding) if isinstance(value, str) else None
+        cells.append(versions[0] if typed is None else _cell(typed, versions, dialect.delimiter))
     ending = sides[0].removeprefix(without_ending(sides[0]))
-    return (dialect.delimiter.join(cells) + ending).decode(errors="surrogateescape")
+    return dialect.delimiter.join(cells) + ending
 
 
-def _cell(value: str, versions: Sequence[bytes], delimiter: bytes) -> bytes:
-    cell = value.encode(errors="surrogatepass")
+def _cell(cell: bytes, versions: Sequence[bytes], delimiter: bytes) -> bytes:
     for version in versions:
-        if unquoted(version) == cell:
+        if text_of(unquoted(version)) == text_of(cell):
             return version
     if CRLF in versions[0]:
         cell = cell.replace(CRLF, LF).replace(LF, CRLF)

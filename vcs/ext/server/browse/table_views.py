@@ -11,7 +11,9 @@ from pyvcs.merge.display.table_diff import BulkChange, RowChange, TableDiff
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.table.guess_key import guess_key
 from pyvcs.merge.table.keyed_table import Column, KeyedTable
+from pyvcs.merge.table.named_rows import text_of
 from pyvcs.merge.table.preamble import index_of_name
+from pyvcs.merge.text.lines import is_utf8
 from pyvcs.queries.diff import FileDiff
 
 MAX_CELLS = 30_000
@@ -55,8 +57,7 @@ def diff_json(diff: TableDiff) -> Json:
     Removed columns come last. page/openapi.json describes the result as TableChanges.
     """
     old, new = diff.old, diff.new
-    old_names = dict(zip(old.columns, old.names, strict=True))
-    new_names = dict(zip(new.columns, new.names, strict=True))
+    old_names, new_names = _titles(old), _titles(new)
     columns = list(new_names | old_names)
     rows = _first_rows(diff.rows, width=len(columns))
     listed = {cell.column for row in rows if row.sign == "~" for cell in row.cells}
@@ -81,8 +82,8 @@ def dropped_json(rows: Iterable[DroppedCells]) -> Json:
     """Return the `key` of each row in which a side drops cells, and those cells' `columns`."""
     return [
         {
-            "key": [_text(cell) for cell in key],
-            "columns": [_text(title) for title in dict.fromkeys(cell.title for cell in cells)],
+            "key": [text_of(cell) for cell in key],
+            "columns": [text_of(title) for title in dict.fromkeys(cell.title for cell in cells)],
         }
         for key, cells in rows
     ]
@@ -90,7 +91,7 @@ def dropped_json(rows: Iterable[DroppedCells]) -> Json:
 
 def _changed_line_ends(diff: TableDiff) -> Iterator[dict[str, Json]]:
     """Yield the cells whose lines end in another way now. Their values don't show that."""
-    titles = dict(zip(diff.new.columns, diff.new.names, strict=True))
+    titles = _titles(diff.new)
     for row in diff.rewritten:
         if b'"' not in row.after:  # Only a quoted cell has lines.
             continue
@@ -98,7 +99,7 @@ def _changed_line_ends(diff: TableDiff) -> Iterator[dict[str, Json]]:
         for column, cell in diff.new.cells(row.after).items():
             before, after = _line_ends(old_cells.get(column, b"")), _line_ends(cell)
             if before and after and before != after:
-                key: Json = [_text(part) for part in row.key]
+                key: Json = [text_of(part) for part in row.key]
                 yield {"column": titles[column], "key": key, "before": before, "after": after}
 
 
@@ -109,23 +110,22 @@ def _line_ends(cell: bytes) -> str:
 
 def _bulk_json(change: BulkChange, shared_rows: int, listed: set[Column]) -> Json:
     return {
-        "column": _text(change.example.title),
+        "column": text_of(change.example.title),
         "changed": change.row_count,
         "of": shared_rows,
         "has_others": change.example.column in listed,
-        "key": [_text(cell) for cell in change.key],
-        "before": _text(change.example.before),
-        "after": _text(change.example.after),
+        "key": [text_of(cell) for cell in change.key],
+        "before": text_of(change.example.before),
+        "after": text_of(change.example.after),
     }
 
 
+def _titles(table: KeyedTable) -> dict[Column, str]:
+    return dict(zip(table.columns, map(text_of, table.dialect.cells(table.header)), strict=True))
+
+
 def _cells(table: KeyedTable, row: bytes, columns: list[Column]) -> Json:
-    return [_text(cell) for cell in table.values(row, columns)] if row else None
-
-
-def _text(cell: bytes) -> str:
-    # With replacement characters, two different cells in Latin-1 could look equal.
-    return cell.decode(errors="backslashreplace")
+    return [text_of(cell) for cell in table.values(row, columns)] if row else None
 
 
 def _first_rows(rows: list[RowChange], *, width: int) -> list[RowChange]:
@@ -157,9 +157,9 @@ def _added_or_deleted(file: FileDiff) -> Json:
 
 
 def _rows_if_small(path: bytes, content: bytes, key: Sequence[str] = ()) -> list[Row] | None:
-    """Return the header and the rows of a table, unless it has no rows or too many cells."""
+    """Return the header and the rows of a table, unless it is empty, too large, or not in UTF-8."""
     table = read_table(path, content, key)
-    if table is None:
+    if table is None or not is_utf8(content):
         return None
     header, *rows = table
     return table if 0 < len(header.cells) * len(rows) <= MAX_CELLS else None

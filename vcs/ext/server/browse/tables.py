@@ -10,8 +10,9 @@ from dataclasses import dataclass
 from pyvcs.merge.file_format import format_of
 from pyvcs.merge.table.dialect import dialect_of, unquoted, without_ending
 from pyvcs.merge.table.keyed_table import KeyedTable
+from pyvcs.merge.table.named_rows import text_of
 from pyvcs.merge.table.preamble import split_preamble
-from pyvcs.merge.text.lines import LF, is_utf8
+from pyvcs.merge.text.lines import LF
 
 MAX_BYTES = 1024 * 1024
 """The largest file that is read as a table."""
@@ -21,18 +22,18 @@ _CHECKED_ROWS = 50
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """A row of a table: the number of its first line, its text in the file, and its cells."""
+    """A row of a table: the number of its first line, its bytes in the file, and its cells."""
 
     line: int
-    text: str
+    content: bytes
     cells: tuple[str, ...]
 
 
 def read_table(path: bytes, content: bytes, key: Sequence[str] = ()) -> list[Row] | None:
     r"""Return the rows of a CSV or TSV file, from the one with the names of the columns on.
 
-    Returns None for any other file, and for one that is too large, isn't UTF-8, has a misplaced
-    quote, or has rows of different lengths. An empty line is a row without cells.
+    Returns None for any other file, and for one that is too large, has a misplaced quote, or has
+    rows of different lengths. An empty line is a row without cells.
 
     >>> [row.cells for row in read_table(b"menu.csv", b'name;price\n"Tea; hot";2,50\n')]
     [('name', 'price'), ('Tea; hot', '2,50')]
@@ -48,7 +49,7 @@ def read_table(path: bytes, content: bytes, key: Sequence[str] = ()) -> list[Row
 
 def header_of(path: bytes, content: bytes) -> Row | None:
     """Return the first row that `read_table` would. Of a long table, this checks only both ends."""
-    if format_of(path) != "table" or not is_utf8(content):
+    if format_of(path) != "table":
         return None
     preamble, table = split_preamble(content)
     rows = list(dialect_of([table]).rows(table))
@@ -59,14 +60,14 @@ def header_of(path: bytes, content: bytes) -> Row | None:
 
 def rows_below(header: Row, path: bytes, lines: bytes) -> list[Row] | None:
     """Return the rows in some lines of a table, or None if they don't fit its columns."""
-    rows = read_table(path, header.text.encode() + lines)
+    rows = read_table(path, header.content + lines)
     return None if rows is None else rows[1:]
 
 
 def _rows(content: bytes, key: Sequence[str]) -> list[Row] | None:
     """Do `read_table` for a table whose rows may have different lengths."""
     preamble, table = split_preamble(content, key)
-    if not (table and is_utf8(content)):
+    if not table:
         return None
     dialect = dialect_of([table])
     rows = []
@@ -75,8 +76,8 @@ def _rows(content: bytes, key: Sequence[str]) -> list[Row] | None:
         spelled = dialect.spelled_cells(row)
         if any(map(_is_malformed, spelled)):
             return None
-        cells = [unquoted(cell).decode() for cell in spelled] if without_ending(row) else []
-        rows.append(Row(line, row.decode(), tuple(cells)))
+        cells = [text_of(unquoted(cell)) for cell in spelled] if without_ending(row) else []
+        rows.append(Row(line, row, tuple(cells)))
         line += row.count(LF)
     return rows
 
@@ -92,8 +93,8 @@ def overlong_row_warning(path: bytes, *, before: bytes, after: bytes) -> str:
     old, new = _overlong_rows(before), _overlong_rows(after)
     if len(new) <= len(old):
         return ""
-    known = {row.text for row, _ in old}
-    row, width = next((each for each in new if each[0].text not in known), new[-1])
+    known = {row.content for row, _ in old}
+    row, width = next((each for each in new if each[0].content not in known), new[-1])
     return f"the row in line {row.line} has {len(row.cells)} cells, but the header has {width}"
 
 

@@ -18,7 +18,7 @@ from pyvcs.merge.conflicts.take_sides import take_sides
 from pyvcs.merge.json.parse_json import parse_value
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.result import ConflictKind
-from pyvcs.merge.text.lines import LF, encode_merged, line_ending
+from pyvcs.merge.text.lines import LF, encode_merged, is_utf8, line_ending
 from pyvcs.paths.path_text import in_quotes
 
 
@@ -27,11 +27,8 @@ def accepts_text(file: ConflictFile, conflict: OpenConflict) -> bool:
     if conflict.form is ConflictForm.VALUES:
         is_about_a_value = conflict.kind not in (ConflictKind.ORDER, ConflictKind.MOVE)
         return conflict.pointer is not None and is_about_a_value
-    try:
-        b"".join((file.text_with({}), *conflict.hunk.contents)).decode()
-    except UnicodeDecodeError:
-        return False
-    return conflict.form in (ConflictForm.LINES, ConflictForm.FILES)
+    is_text = conflict.form in (ConflictForm.LINES, ConflictForm.FILES)
+    return is_text and is_utf8(b"".join((file.text_with({}), *conflict.hunk.contents)))
 
 
 def table_header(file: ConflictFile, conflict: OpenConflict) -> Row | None:
@@ -53,17 +50,18 @@ def typed_content(files: PlannedFiles, conflict: OpenConflict, take: dict[str, J
     Lines get the line endings of the file, unless the text is `exact`.
     """
     file = conflict_file_of(files, conflict)
-    match take:
-        case {"row": list(values)}:
-            text, is_exact = written_row(table_header(file, conflict), conflict, values), True
-        case {"text": str(text)}:
-            is_exact = take.get("exact") is True
-        case _:
-            raise Usage(f"this conflict has no resolution {take!r}")
-    if not accepts_text(file, conflict):
-        raise Usage("you can't type a resolution for this conflict", hint="take a side")
+    header = table_header(file, conflict)
     try:
-        content = text.encode()
+        match take:
+            case {"row": list(values)}:
+                table = b"".join((file.text_with({}), conflict.hunk.base, *conflict.hunk.contents))
+                content, is_exact = written_row(header, conflict, values, table), True
+            case {"text": str(text)} if accepts_text(file, conflict):
+                content, is_exact = text.encode(), take.get("exact") is True
+            case {"text": str()}:
+                raise Usage("you can't type a resolution for this conflict", hint="take a side")
+            case _:
+                raise Usage(f"this conflict has no resolution {take!r}")
     except UnicodeEncodeError:
         raise Usage("the text has an invalid character", hint="type it again") from None
     if conflict.form is ConflictForm.VALUES:
@@ -72,14 +70,13 @@ def typed_content(files: PlannedFiles, conflict: OpenConflict, take: dict[str, J
         return OwnValue(content)
     if has_markers(content):
         raise Usage("the text has conflict markers", hint="remove them")
-    header = table_header(file, conflict)
     if header and rows_below(header, conflict.path, content) is None:
         raise Usage(
             f"each row needs {len(header.cells)} cells", hint="check its separators and quotes"
         )
     if is_exact:
         return _completed(conflict, content)
-    return _encode_lines(file, conflict, text.replace("\r\n", "\n"))
+    return _encode_lines(file, conflict, content.decode().replace("\r\n", "\n"))
 
 
 def _check_value(

@@ -31,6 +31,12 @@ export class Columns {
   }
 }
 
+// Return what people call a record, if it has a field for that.
+export function labelOfRecord(record) {
+  const labels = [record?.title, record?.name, record?.text, record?.id];
+  return labels.find(label => label && typeof label === 'string');
+}
+
 // Return what people call a list: its key, after the names of the records around it.
 export function listName({pointer}, root) {
   let value = root.value;
@@ -38,8 +44,7 @@ export function listName({pointer}, root) {
     const isItem = Array.isArray(value);
     value = value[step];
     if (!isItem) return step;
-    const labels = [value.title, value.name, value.text, value.id];
-    return labels.find(label => label && typeof label === 'string') ?? Number(step) + 1;
+    return labelOfRecord(value) ?? Number(step) + 1;
   });
   return names.slice(-2).join(' / ');
 }

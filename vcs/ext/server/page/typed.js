@@ -6,8 +6,9 @@ import {setText, textOf} from './text_field.js';
 
 // Return the `form` for a conflict, and a function to `read` its resolution.
 // `send` takes that resolution, and may reject it.
+// The `cells` of a row can `follow` those of a newer version of the conflict.
 export function typedForm(conflict, send) {
-  const {name, fields, read} = editorFor(conflict);
+  const {name, fields, cells = [], read} = editorFor(conflict);
   const refusal = element('p', {className: 'refusal', role: 'alert'});
   const form = element(
     'form',
@@ -31,7 +32,7 @@ export function typedForm(conflict, send) {
   };
   const summary = element('summary', {className: 'button'}, name);
   const ontoggle = () => form.querySelector('label:has(mark) > :last-child')?.focus();
-  return {form: element('details', {className: 'typed', ontoggle}, summary, form), read};
+  return {form: element('details', {className: 'typed', ontoggle}, summary, form), cells, read};
 }
 
 // Return the label of the button that opens the form of a conflict.
@@ -81,6 +82,7 @@ function rowEditor(columns, order, sides, base) {
   const fields = versions.map((cells, n) => field(name(n), changes[n][0] ?? cells[0]));
   return {
     name: 'Edit the row',
+    cells: order.map(n => fields[n]),
     fields: fields.filter((_, n) => order.includes(n)).map(({label}) => label),
     read: () => ({row: order.map(n => (n === null ? null : fields[n].read()))}),
   };
@@ -89,5 +91,11 @@ function rowEditor(columns, order, sides, base) {
 function field(name, value, tag = /[\r\n]/.test(value) ? 'textarea' : 'input') {
   const input = element(tag, {spellcheck: false});
   setText(input, value);
-  return {label: element('label', {}, span('soft', name), input), read: () => textOf(input)};
+  const [read, reset] = [() => textOf(input), () => setText(input, value)];
+  const follow = newer => {
+    if (read() !== value) return; // You have typed here.
+    value = newer.read();
+    reset();
+  };
+  return {label: element('label', {}, span('soft', name), input), read, reset, follow};
 }

@@ -18,12 +18,23 @@ export function formFor(branch, conflict, send) {
     entry = {path: conflict.path, version, ...typedForm(conflict, take => entry.send(take))};
     entry.form.addEventListener('input', () => Object.assign(entry, {isTyped: true}));
     entries.set(key, entry);
+  } else if (entry.version !== version) {
+    // Otherwise, the form of a row would undo the cells that were chosen since it opened.
+    for (const [n, cell] of typedForm(conflict).cells.entries())
+      if (cell) entry.cells[n]?.follow(cell);
+    entry.version = version;
   }
   entry.send = send; // It answers the conflict as its card shows it now.
   return entry.form;
 }
 
-export const forgetForm = (branch, conflict) => entries.delete(keyOf(branch, conflict));
+// Forget what you have typed for a conflict, or only for the cell at a `pointer`.
+export function forgetForm(branch, conflict, pointer) {
+  const key = keyOf(branch, conflict),
+    cell = conflict.cells?.find(each => each.pointer === pointer);
+  if (cell) entries.get(key)?.cells[conflict.row_columns.indexOf(cell.column)]?.reset();
+  else entries.delete(key);
+}
 
 // Return elements with your texts whose forms are not in `list`, so that you can copy them.
 export const textsWithoutForm = list =>
