@@ -128,7 +128,7 @@ class _Server:
 
     def check_refusal(self, card: Card, kind: str, refusal: WouldDropEdits) -> None:
         """Only a side can drop edits, and only if its card shows more than one row or word."""
-        assert kind in ("side", "typed"), (card, refusal)  # A form opens with a side.
+        assert kind in ("side", "typed", "base"), (card, refusal)  # The others may equal a side.
         is_one_row = all("rows" in side and len(side["rows"]) < 2 for side in card["sides"])
         is_plain = any(isinstance(side.get("value"), str | int) for side in card["sides"])
         assert "renumber" in str(refusal) or not (is_one_row or is_plain), (card, refusal)

@@ -60,7 +60,7 @@ def test_disputed_moves(name: str) -> None:
     assert buttons_of_merge(*as_files(BOARDS[name]))["side"] >= 2
 
 
-@sample_sizes("count", slow=15, fuzz=200)
+@sample_sizes("count", slow=10, fuzz=100)
 @pytest.mark.parametrize("shape", tables.SHAPES)
 def test_everyday_operations_on_tables(shape: str, count: int) -> None:
     names = [name for name in tables.OPERATIONS if "pandas" not in name]

@@ -178,7 +178,8 @@ def _conflict(
     text_fits = conflict.form is ConflictForm.VALUES or any(side["fits"] for side in sides)
     is_cut = any(side.get("cut") for side in sides)
     is_shown_whole = not (is_cut or details.is_about_lookalikes)
-    shape = _without_sides(conflict) | {
+    shape: dict[str, Json] = {
+        **_without_sides(conflict),
         "state": current.state(conflict),
         "message": details.sentence,
         "records": list(details.records),
@@ -278,6 +279,8 @@ def _content(
         return _value(value)
     if conflict.form in (ConflictForm.LINES, ConflictForm.FILES):
         return _lines(conflict_file, conflict, content)
+    if conflict.form is ConflictForm.PATHS and content == conflict.hunk.shown:
+        content = conflict.path  # This choice leaves the file where it has moved since the merge.
     shape: dict[str, Json] = {"path": path_json(content)}
     is_version = conflict.kind in (ConflictKind.COPY, ConflictKind.MODIFY_DELETE)
     if is_version and (file := files.file(content)):
