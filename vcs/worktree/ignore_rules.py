@@ -88,7 +88,7 @@ class Ignore:
         inner: bytes = b"",
     ) -> None:
         self._inner = inner
-        self._read = read
+        self.read = read
         self._excludes = excludes
         self._rules_by_folder: dict[bytes, list[_FolderRules]] = {}
         self._ignored_folders: dict[bytes, IgnoreRule | None] = {b"": None}
@@ -147,7 +147,7 @@ class Ignore:
             prefix = b""
             inherited = [_FolderRules(prefix, self._excludes(), self._inner)]
         paths = [prefix + name for name in IGNORE_FILES]
-        own = _FolderRules(prefix, {path: self._read(path) for path in paths}, self._inner)
+        own = _FolderRules(prefix, {path: self.read(path) for path in paths}, self._inner)
         self._rules_by_folder[folder] = [rules for rules in (own, *inherited) if rules.lines]
         return self._rules_by_folder[folder]
 

@@ -334,6 +334,18 @@ def test_an_equal_file_arrives_when_its_rule_is_lifted(here, mine, is_adopted):
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("own_rules", [".pyvcs/exclude", ".gitignore", ".pyvcsignore"])
+def test_no_arrival_lifts_a_rule_that_you_have_not_shared(here, own_rules):
+    here.type_line(f"echo local.json >> {own_rules}")
+    there = here.at(here.folder.parent / "there")
+    there.commit("share", {"app/.gitignore": "# none\n", "app/local.json": "secret\n"})
+    here.run("sync", "../there", check=False)
+    here.write("app/local.json", "password\n")
+    here.run("commit", "-am", "edit", check=False)
+    assert "password" not in here.run("log", "-p").out
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize("new", ["shop", "old/shop"])
 def test_a_folder_that_is_renamed_before_any_scan_exposes_nothing(here, new):
     here.type_line(f"mkdir old; mv app {new}; echo 2 > {new}/added.py")
