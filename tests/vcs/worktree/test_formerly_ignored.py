@@ -349,10 +349,13 @@ def test_no_arrival_lifts_a_rule_that_you_have_not_shared(here, own_rules):
 @pytest.mark.parametrize("new", ["shop", "old/shop"])
 def test_a_folder_that_is_renamed_before_any_scan_exposes_nothing(here, new):
     here.type_line(f"mkdir old; mv app {new}; echo 2 > {new}/added.py")
-    assert f"{new}/cache/a" in here.run("commit", "-Am", "rename").err
-    here.commit("more", {"news": ""})
+    assert f"  {new}/cache/a (" in here.run("commit", "-Am", "rename", check=False).err
+    here.run("watch", "--once", "--every", "0.01", "../there", check=False)
+    assert here.run("commit", "-Am", "again", check=False).code == 10
     assert "secret" not in here.run("log", "-p").out
     assert here.run("cat", f"main:{new}/added.py").out == "2\n"
+    here.run("commit", "-Am", "all", "--force")
+    assert here.run("cat", f"main:{new}/cache/a").out == "secret\n"
 
 
 @pytest.mark.slow
