@@ -43,6 +43,8 @@ class Apply:
     """A request to apply these filters to all histories."""
 
     filters: Collection[Filter]
+    force: bool = False
+    """Go on even if what they remove stays elsewhere, as in the source of a build's copy."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -135,7 +135,7 @@ def _plan(
     if new and ours.notices and ours in repeating and not is_back:
         for target in targets:
             target.plan(applied, texts, stack)
-    if isinstance(request, Apply):  # A follower has to apply exactly what the others have.
+    if isinstance(request, Apply) and not request.force:  # A follower has no choice.
         for target in targets:
             _check_nothing_stays(target, request, texts)
 
@@ -152,6 +152,7 @@ def _check_nothing_stays(target: Target, request: Apply, texts: Texts) -> None:
         hint = "run `pyvcs filter PATTERN` first, with a pattern that doesn't spell out the text"
     if paths:
         names = some_paths(paths, len(paths))
+        hint += "; if it may stay there, repeat your command with --force"
         raise Refused(f"nothing was changed: the content would stay {where}, in {names}", hint=hint)
 
 

@@ -207,6 +207,15 @@ def test_it_refuses_to_leave_a_copy(ann: Terminal, path: str, copy: str) -> None
     assert own_files_with(ann) == []
 
 
+@pytest.mark.slow
+def test_you_can_drop_a_build_and_keep_its_source(ann: Terminal) -> None:
+    ann.commit("build", {"main.css": "p { color: red }", "dist/4f2a.css": "p { color: red }"})
+    assert "--force" in refused(ann, "dist")
+    assert "what is removed stays in main.css;" in run_filter(ann, "dist", "--force").err
+    assert "dist" not in ann.run("log", "--name-status").out
+    assert ann.run("cat", "main:main.css").out == "p { color: red }"
+
+
 def test_it_refuses_to_leave_the_text_in_a_name(ann: Terminal) -> None:
     ann.commit("name", {f"{SECRET}.txt": "a name"})
     error = refused(ann, "--text", texts=SECRET)
