@@ -45,7 +45,11 @@ def _members(path: str) -> Iterator[tuple[str, int]]:
     with suppress(Exception):  # Each compression has its own errors for a damaged file.
         if not tarfile.is_tarfile(path):
             with zipfile.ZipFile(path) as zipped:
-                yield from ((each.filename, each.file_size) for each in zipped.infolist())
+                for member in zipped.infolist():
+                    name = member.filename
+                    with suppress(UnicodeError):  # `zip` and macOS write UTF-8 without saying so.
+                        name = name.encode("cp437").decode()
+                    yield name, member.file_size
             return
         with tarfile.open(path) as tar:
             for each in tar:

@@ -414,6 +414,13 @@ def test_an_archive_waits_if_it_lists_a_private_file(ann, pack, is_sent):
 
 
 @pytest.mark.slow
+def test_a_zip_file_need_not_say_that_its_names_are_in_utf8(ann: Folder) -> None:
+    ann.ignoring("own/\n", "own/märz")
+    pack = "cp own/märz ../mXXrz; python3 -m zipfile -c ../all.zip ../mXXrz"
+    assert "(an archive with" in ann.then(f"{pack}; LC_ALL=C sed s/mXXrz/märz/g ../all.zip > a.zip")
+
+
+@pytest.mark.slow
 def test_a_running_watcher_lets_you_remove_a_rule(ann: Folder) -> None:
     ann.ignoring("pay\n*.draft\n", "pay")
     assert ann.then("true", "echo '*.draft' > .pyvcsignore") == ""
