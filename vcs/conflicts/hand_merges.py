@@ -27,7 +27,7 @@ def plan_hand_merge(files: PlannedFiles, edited: bytes, original: Oid) -> None:
     merged = merge_text(base=base, ours=current, theirs=text)
     has_markers = count_marker_lines(text) > count_marker_lines(base) or NO_NEWLINE in text
     is_text = file.form is ConflictForm.LINES and text.strip() and b"\0" not in text
-    is_fragment = undisputed_words and undisputed_words.isdisjoint(text.split())
+    is_fragment = 2 * len(undisputed_words.intersection(text.split())) < len(undisputed_words)
     if has_markers or not is_text or is_fragment or merged.conflicts or not current:
         why = "it still has markers" if has_markers else f"it doesn't fit {in_quotes(path)}"
         raise Refused(

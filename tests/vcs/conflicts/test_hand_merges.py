@@ -67,6 +67,7 @@ def test_the_text_is_merged_with_later_edits_of_the_file(
         (lambda old: old.replace(b"Friday", b"both days"), ""),
         (lambda old: re.sub(rb"<{7}.*\n", b"", old), ""),
         (lambda _: b"Both days.\n", ""),
+        (lambda _: b"Plan for both days.\n", ""),
         (lambda _: BOTH.encode("utf-16"), ""),
         (without_markers, "Sunday"),
     ],
@@ -94,7 +95,7 @@ def test_no_other_command_drops_or_commits_it(
     file = edit(ann, change)
     text = file.read_bytes()
     commands = "resolve . --ours; add plan; commit -m a plan; restore plan; mv plan b; sync ../ben"
-    for command in commands.split(";"):
+    for command in [*commands.split(";"), f"add {file.name}", f"commit -m a {file.name}"]:
         ann.run(*command.split(), check=False)
         assert [each.read_bytes() for each in ann.folder.glob("*.conflict")] == [text], command
     assert ann.run("log", "--all", "-S", "both days").out == ""
