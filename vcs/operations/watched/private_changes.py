@@ -44,9 +44,9 @@ def uncovered_edits(review: Review) -> Iterator[Hold]:
 
     A conflict file counts even if its file is no longer committed, because it may quote the edit.
     """
-    skips = review.scan.skips
+    skips, forced = review.scan.skips, review.scan.forced
     edited = (change.path for change in review.changes if change.found)
-    held = [path for path in edited if skips.holds_edit(subject_of(path))]
+    held = [path for path in edited if skips.holds_edit(subject_of(path)) and path not in forced]
     for path in held:
         subject = subject_of(path)
         yield Hold(skips.reason(subject), [path], followed=[path], kept_out=[subject])
