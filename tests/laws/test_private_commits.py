@@ -17,6 +17,7 @@ from pyvcs.queries.revision import resolve_commit
 from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
 from pyvcs.sync.sync import SyncPolicy, sync
+from support.heads import commit_changes
 
 
 def sign_in(replica: Replica, name: str) -> None:
@@ -83,8 +84,10 @@ def test_replicas_agree_whichever_commit_an_edited_conflict_file_names(
     switch(ann, "main")
     save(ann, "water")
     conflict_file = tmp_path / "bob" / "menu.json.conflict"
-    conflict_file.write_text(conflict_file.read_text().replace(shared, named))
-    commit_worktree(bob, "forge", paths=["menu.json.conflict"])
+    forged = conflict_file.read_bytes().replace(shared.encode(), named.encode())
+    commit_changes(bob, "forge", {conflict_file.name: forged})
+    switch(bob, "main")
+    assert conflict_file.read_bytes() == forged
     save(bob, "soup")
 
     sync(bob, ann)
