@@ -1,4 +1,4 @@
-"""An update renames a file that has only got a new name, and knows the files that it has written."""
+"""An update renames a file that only has a new name, and knows the files that it has written."""
 
 from __future__ import annotations
 
