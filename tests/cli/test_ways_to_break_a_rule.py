@@ -194,6 +194,25 @@ def test_a_sync_keeps_its_bad_merge_here(ann: Terminal, policy: str, way_out: st
     bob.run("sync")
 
 
+def test_a_push_keeps_the_bad_merge_here_too(ann: Terminal) -> None:
+    bob = ann.at(ann.folder.parent / "bob")
+    ann.commit("no blue", {"teams.csv": "id\nred\n"})
+    typed("remote set-url origin ../ann; sync", bob)
+    assert "'blue'" in bob.run("push", check=False).err
+    assert "dan" not in ann.run("cat", "main:members.json").out
+    bob.run("push", "--no-verify")
+    assert "dan" in ann.run("cat", "main:members.json").out
+
+
+def test_a_violation_that_the_remote_has_stops_no_sync(ann: Terminal) -> None:
+    bob = ann.at(ann.folder.parent / "bob")
+    ann.commit("notes", {"notes": "more\n"})
+    typed("remote set-url origin ../ann; sync --pull", bob)
+    ann.write("teams.csv", "id\nblue\n")
+    ann.run("commit", "--no-verify", "-am", "no red")
+    assert "'red'" in bob.run("sync").err
+
+
 @pytest.mark.parametrize("way", ["watch", "live"])
 def test_status_names_what_nobody_has_refused_until_it_is_repaired(ann: Terminal, way: str) -> None:
     ann.commit("no blue", {"teams.csv": "id\nred\npink\n"})

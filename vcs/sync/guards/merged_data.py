@@ -1,4 +1,4 @@
-"""Keep a sync by hand from sending its own merge, if that breaks a rule such as `unique`."""
+"""Keep a sync or push by hand from sending our merge, if that breaks a rule such as `unique`."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 from pyvcs.rule_guard import RuleGuard
 
-_HINT = "correct the data, commit, and sync again; `--no-verify` sends it as it is"
+_HINT = "correct the data, commit, and try again; `--no-verify` sends it as it is"
 
 
 def check_merged_data(replica: Replica, *, ours: Refs, theirs: Refs) -> None:
@@ -17,11 +17,13 @@ def check_merged_data(replica: Replica, *, ours: Refs, theirs: Refs) -> None:
             continue
         from pyvcs.operations.merge.branches import concurrent_merge_message  # loads the engine
 
-        sent = [*replica.shared.heads(), *filter(replica.store.has, theirs.branch(branch).oids)]
+        their_heads = list(filter(replica.store.has, theirs.branch(branch).oids))
+        sent = [*replica.shared.heads(), *their_heads]
         unsent = set(replica.history.missing(wants=[tip], haves=sent))
         for oid in sorted(unsent):
             commit = replica.store.commit(oid)
             # Whoever has the parents of an automatic merge has that merge, too.
             is_new_merge = commit.is_automatic and not unsent.isdisjoint(commit.parents)
             if is_new_merge or commit.subject == concurrent_merge_message(branch):
-                RuleGuard(replica).refuse(tip, commit.parents, f"the merge on {branch}", _HINT)
+                since = [*commit.parents, *their_heads]
+                RuleGuard(replica).refuse(tip, since, f"the merge on {branch}", _HINT)

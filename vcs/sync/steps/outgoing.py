@@ -25,7 +25,7 @@ remote. These are all the reasons why a branch may not be sent:
       - NOT_THERE   A git host lacks it, and may have deleted it. A push ignores this.
     It is refused, with a `Refusal`
       - The pre-push hook fails, or can't run because your files are not merged.
-      - You sync by hand, and its merge breaks a rule such as `unique`: see guards/merged_data.py.
+      - You sync or push by hand, and your merge breaks a rule: see guards/merged_data.py.
       - The remote rejects it, because our token lacks the permission, a server-side check fails, or
         someone else has pushed first.
       - A git host would get a file that git would have converted: see git/attributes.py.
