@@ -120,4 +120,6 @@ def _restore_values(
         write_data(f"restored {values} in {path_text(file.path)}{kept_note(file.kept)}")
     if not restored:
         reason = "the selected values haven't changed" if pointers else "no table was respelled"
+        if not (pointers or revision) and source != replica.refs.position.commit:
+            reason += " since you staged it; to compare with your last commit, add `--source HEAD`"
         info(f"Nothing to restore: {reason}")

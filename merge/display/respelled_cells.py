@@ -10,13 +10,13 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Hashable, Sequence
-from itertools import compress, filterfalse, islice, product, starmap
+from itertools import chain, compress, filterfalse, islice, product, starmap
 from operator import eq, ne
 
 from pyvcs.merge.display.respelling import LETTERS, MISREAD, Way, respellings, shape, traits
 from pyvcs.merge.display.table_pair import TablePair, key_of_pair
 from pyvcs.merge.table.encodings import in_one_encoding
-from pyvcs.merge.table.keyed_table import KeyedTable
+from pyvcs.merge.table.keyed_table import Column, KeyedTable
 
 MAX_SAMPLE_ROWS = 2_000
 """Enough that the samples of 100,000 rows still overlap after a sort."""
@@ -37,12 +37,19 @@ class Respellings:
     r"""The respelled `cells` of a table, by their new column and row, and those `in_doubt`.
 
     A merge has several `parents`. A text that any of them had in that cell is no damage.
+    If `text` is a later version of a `damaged` one, only the damage of that one counts.
 
     >>> Respellings([b"id,zip\na,008\nb,012\n"], b"id,zip\na,8\nb,13\n").cells
     {1: {0: (b'008', b'8')}}
     """
 
-    def __init__(self, parents: Sequence[bytes], text: bytes, key: Sequence[str] = ()) -> None:
+    def __init__(
+        self,
+        parents: Sequence[bytes],
+        text: bytes,
+        key: Sequence[str] = (),
+        damaged: Respellings | None = None,
+    ) -> None:
         self.texts, self.code_pages = in_one_encoding([*parents, text])
         *olds, self.table = (KeyedTable(each, header_with=key) for each in self.texts)
         self.pairs = [TablePair(old, self.table, key_of_pair(old, self.table, key)) for old in olds]
@@ -52,20 +59,34 @@ class Respellings:
         kept: defaultdict[int, dict[int, bytes]] = defaultdict(dict)
         guessed = {n for pair in self.pairs for n in pair.guessed()}
         for pair in reversed(self.pairs):
-            # A row that has moved and has many edits may be a new one, with a key that was free.
+            # A row with many edits may be a new one, with a key that was free.
             for n, count in _collect(pair, changes, kept).items():
                 has_moved = all(pair.rows.get(n + step) != pair.rows[n] + step for step in (-1, 1))
-                if has_moved and not key and count > max(2, len(pair.columns) // 4):
+                are_many = has_moved and not key and count > max(2, len(pair.columns) // 4)
+                if are_many or count > max(1, len(pair.columns) // 2):
                     guessed.add(n)
         kinds = Counter(respellings(*x)[0][0] for cells in changes.values() for x in cells.values())
         rare = {kind for kind in _ALSO_BY_HAND if kinds[kind] < 2}
+        if kinds["missing"]:  # pandas empties such cells in all columns.
+            texts = Counter(chain.from_iterable(map(dict.values, kept.values())))
+            spared = sum(count for text, count in texts.items() if respellings(text, b""))
+            rare.update(["missing"] if kinds["missing"] < MIN_CHANGED_PER_SPARED * spared else [])
         for c in sorted(changes):
             cells = {n: cell for n, cell in sorted(changes[c].items()) if n not in kept[c]}
-            unusual = _unusual(Counter(cells.values()), Counter(kept[c].values()), rare)
+            if damaged:
+                known = damaged.damage_of(self.pairs[0].column_names()[c])
+                cells, unusual = {n: cell for n, cell in cells.items() if cell in known}, set()
+            else:
+                unusual = _unusual(Counter(cells.values()), Counter(kept[c].values()), rare)
             left = {n for n, cell in cells.items() if n in guessed or cell in unusual}
             self.in_doubt.update((n, c) for n in left)
             if found := {n: cell for n, cell in cells.items() if n not in left}:
                 self.cells[c] = found
+
+    def damage_of(self, column: Column) -> set[Respelled]:
+        """Return what was respelled in the column with this old name."""
+        names = self.pairs[0].column_names()
+        return {x for c, cells in self.cells.items() if names[c] == column for x in cells.values()}
 
     def is_evident(self) -> bool:
         """Return whether letters were lost, or many rows or most have a respelled cell."""

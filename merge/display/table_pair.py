@@ -108,9 +108,10 @@ def key_of_pair(old: KeyedTable, new: KeyedTable, declared: Sequence[str]) -> Ta
     return TableKey(shared or own)
 
 
-def is_same_title(old: bytes, new: bytes) -> bool:
+def is_same_title(column: Column, new: bytes) -> bool:
     """Return whether a column has kept its name, or a program has respelled or numbered it."""
-    by_pandas = re.escape(old) + rb"\.\d+" if old else rb"Unnamed: \d+"
+    old, repeats = column
+    by_pandas = re.escape(b"%b.%d" % column if repeats else old) if old else rb"Unnamed: \d+"
     return old == new or bool(respellings(old, new) or re.fullmatch(by_pandas, new))
 
 
@@ -129,7 +130,7 @@ def keeps_its_name(
 def _columns_by_name(old: KeyedTable, new: KeyedTable) -> dict[int, int]:
     old_index = {column: index for index, column in enumerate(old.columns)}
     columns = {c: old_index[name] for c, name in enumerate(new.columns) if name in old_index}
-    for c, ((was, _), (now, _)) in enumerate(zip(old.columns, new.columns, strict=False)):
+    for c, (was, (now, _)) in enumerate(zip(old.columns, new.columns, strict=False)):
         if c not in columns and c not in columns.values() and is_same_title(was, now):
             columns[c] = c
     return dict(sorted(columns.items()))

@@ -36,24 +36,26 @@ def in_utf8(texts: Versions[bytes]) -> Versions[bytes]:
     return texts.map(converted)
 
 
-def in_one_encoding(texts: Sequence[bytes]) -> tuple[list[bytes], list[str | None]]:
-    """Return versions in UTF-8 if one of them is, and the code page that each was converted from.
+def in_one_encoding(texts: Sequence[bytes]) -> tuple[list[bytes], list[list[str]]]:
+    """Return versions in UTF-8 if one of them is, and for each, the pages that it may have had.
 
     This is for comparisons, and not for merges: it takes the likeliest page, not only a proven one.
+    That page comes first. Any others fit as well, and would give other letters.
     """
     if not differ_in_encoding(texts):
-        return list(texts), [None] * len(texts)
+        return list(texts), [[] for _ in texts]
     words = {word for text in filter(is_utf8, texts) for word in _SAVED_WORD.findall(text)}
     known = [word.decode() for word in words if not word.isascii()]
 
-    def converted(text: bytes) -> tuple[bytes, str | None]:
+    def converted(text: bytes) -> tuple[bytes, list[str]]:
         own = set() if is_utf8(text) else set(_SAVED_WORD.findall(text))
         pages = (*_CODE_PAGES[2:], *_CODE_PAGES[:2], *_ASIAN_PAGES)  # Windows-1252 wins a tie.
         counts = {p: sum(word.encode(p, "replace") in own for word in known) for p in pages}
-        if counts[page := max(pages, key=counts.__getitem__)]:
+        readings: dict[bytes, str] = {}
+        for page in (each for each in pages if counts[each] == max(1, *counts.values())):
             with suppress(UnicodeError):
-                return text.decode(page).encode(), page
-        return text, None
+                readings.setdefault(text.decode(page).encode(), page)
+        return next(iter(readings), text), list(readings.values())
 
     results = list(map(converted, texts))
-    return [text for text, _ in results], [page for _, page in results]
+    return [text for text, _ in results], [pages for _, pages in results]

@@ -11,10 +11,10 @@ from contextlib import suppress
 
 from pyvcs.errors import CannotWrite
 from pyvcs.merge.display.respelled_cells import Respellings
-from pyvcs.merge.display.respelling import shape
+from pyvcs.merge.display.respelling import respellings, shape
 from pyvcs.merge.display.table_pair import is_same_title
 from pyvcs.merge.table.dialect import row_ending, spelled, without_ending
-from pyvcs.merge.text.lines import LF
+from pyvcs.merge.text.lines import LF, is_utf8
 
 _PADDING = re.compile(rb'[\s,;"]|Unnamed: \d+')
 _FRACTION = re.compile(rb"(-?\d*)([.,])(\d+(?:[eE][+-]?\d+)?%?)")
@@ -24,12 +24,15 @@ class Repair:
     r"""The `content` of a table with its old spelling. Raises CannotWrite.
 
     `unrepaired` has the row and column of the new or edited cells that look like damaged ones.
+    The header is row -1.
 
     >>> Repair(Respellings([b"id,zip,n\na,008,1\n"], b"id;zip;n\na;8;2\n")).content
     b'id,zip,n\na,008,2\n'
     """
 
     def __init__(self, found: Respellings) -> None:
+        if len(found.code_pages[-1]) > 1:
+            raise CannotWrite("its new letters fit several code pages")
         self._cells, self._new = found.cells, found.table
         # If a side of a merge has changed the separator, it stays.
         delimiters = [pair.old.dialect.delimiter for pair in found.pairs]
@@ -44,26 +47,42 @@ class Repair:
             self._marks[c] = {new[2]: old[2] for old, new in fractions if old and new}
         self.unrepaired: set[tuple[int, int]] = set()
         rows = map(self._row, range(len(self._new.body)), self._new.body)
-        text = self._old.bom + self._top() + b"".join(rows)
-        self.content = text if found.texts[side].endswith(LF) else without_ending(text)
-        if code_page := found.code_pages[side]:
-            with suppress(UnicodeError):  # A new letter may need UTF-8.
-                self.content = self.content.decode().encode(code_page)
+        text = self._top() + b"".join(rows)
+        text = text if found.texts[side].endswith(LF) else without_ending(text)
+        self.content = self._encoded(text, found.code_pages[side])
+
+    def _encoded(self, text: bytes, code_pages: list[str]) -> bytes:
+        if not code_pages:
+            return self._old.bom + text if is_utf8(text) else text
+        with suppress(UnicodeError):
+            return text.decode().encode(code_pages[0])
+        return self._new.bom + text  # A new letter needs UTF-8.
 
     def _top(self) -> bytes:
         """Return the header, and the lines above it, which a spreadsheet fills with separators."""
         old, new = self._old, self._new
-        titles = zip(
-            self._pair.old_cells(old.header), self._pair.split_new(new.header), strict=True
-        )
-        names = [a if is_same_title(a, b) else b for a, b in titles]
-        header = self._written(names, new.header, old.header)
+        header = self._written(self._titles(), new.header, old.header)
         was, now = (_PADDING.sub(b"", table.preamble) for table in (old, new))
         if was == now:
             return old.preamble + header
         if self._delimiter != new.dialect.delimiter:
             raise CannotWrite("the lines above its header have changed, too")
         return new.preamble + header
+
+    def _titles(self) -> list[bytes]:
+        pair = self._pair
+        olds, names = pair.old_cells(pair.old.header), list(pair.split_new(pair.new.header))
+        columns = {c: (olds[c], pair.old.columns[o][1]) for c, o in pair.columns.items()}
+        same = [c for c in columns if is_same_title(columns[c], names[c])]
+        spared = {shape(olds[c]) for c in same if olds[c] == names[c]}
+        for c in (c for c in same if olds[c] != names[c]):
+            # A title with the damage of its column is rather a cell, and its row may be new.
+            may_be_new = c in self._cells and len(same) < len(olds)
+            if respellings(olds[c], names[c]) and (may_be_new or shape(olds[c]) in spared):
+                self.unrepaired.add((-1, c))
+            else:
+                names[c] = olds[c]
+        return names
 
     def _row(self, n: int, row: bytes) -> bytes:
         was = self._old.body[self._pair.rows[n]] if n in self._pair.rows else b""
@@ -77,6 +96,10 @@ class Repair:
                 shapes = self._damaged_shapes[c]
                 if shape(values[c]) in shapes or (b"?" in values[c] and b"?" in b"".join(shapes)):
                     self.unrepaired.add((n, c))
+        if self._delimiter == b"," != self._new.dialect.delimiter and b"," in row:
+            olds = self._pair.old_cells(was)
+            commas = (c for c, value in enumerate(values) if b"," in value and value != olds[c])
+            self.unrepaired.update((n, c) for c in commas if _FRACTION.fullmatch(values[c]))
         return self._written(values, row, was)
 
     def _written(self, values: list[bytes], row: bytes, was: bytes) -> bytes:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
 
 from pyvcs.errors import CannotWrite, Refused
 from pyvcs.merge.display.respelled_cells import Respellings, may_be_damaged
@@ -26,8 +27,9 @@ def tables_of_commit(replica: Replica, commit: Oid) -> list[list[FileDiff]]:
     return list(filter(None, tables))
 
 
-def _respellings(versions: Sequence[FileDiff]) -> Respellings:
-    return Respellings([f.old() for f in versions], versions[0].new(), versions[0].declared_key())
+def _respellings(versions: Sequence[FileDiff], damaged: Respellings | None = None) -> Respellings:
+    parents, file = [each.old() for each in versions], versions[0]
+    return Respellings(parents, file.new(), file.declared_key(), damaged)
 
 
 def damage_in(versions: Sequence[FileDiff]) -> Respellings | None:
@@ -45,14 +47,29 @@ def respelled_addresses(file: FileDiff) -> set[tuple[int, int]]:
     return {(lines[n], c) for c, cells in found.cells.items() for n in cells}
 
 
-def repaired(replica: Replica, versions: Sequence[FileDiff]) -> tuple[bytes, int]:
-    """Return a table with its old spelling, and how many cells that changes. Warns of others."""
-    path, found = path_text(versions[0].path), _respellings(versions)
+def spelling_to_undo(versions: Sequence[FileDiff]) -> Respellings | None:
+    """Return the respelled cells of a table, or None if it has kept both those and its format."""
+    found = _respellings(versions)
+    with suppress(CannotWrite):
+        if not found.cells and Repair(found).content == versions[0].new():
+            return None
+    return found
+
+
+def repaired(
+    replica: Replica, versions: Sequence[FileDiff], damaged: Respellings | None = None
+) -> tuple[bytes, int]:
+    """Return a table with its old spelling, and how many cells that changes. Warns of others.
+
+    With `damaged`, an earlier version, only its damage is repaired.
+    """
+    path, found = path_text(versions[0].path), _respellings(versions, damaged)
     try:
         repair = Repair(found)
     except CannotWrite as error:
-        problem = f"{path} can't get its old separator back: {error.args[0]}"
-        raise Refused(problem, hint="save it with that separator, and try again") from None
+        problem = f"{path} can't get its old format back: {error.args[0]}"
+        hint = "save it in UTF-8 with its old separator, and try again"
+        raise Refused(problem, hint=hint) from None
     for cells, what in (
         (found.in_doubt, "left {} that may have been edited"),
         (
@@ -62,7 +79,8 @@ def repaired(replica: Replica, versions: Sequence[FileDiff]) -> tuple[bytes, int
     ):
         if cells:
             rows = NamedRows(found.table, ())
-            lines, listed = rows.lines, sorted(cells)[:MAX_LISTED_CELLS]
+            header = found.table.preamble.count(b"\n") + 1
+            lines, listed = [*rows.lines, header], sorted(cells)[:MAX_LISTED_CELLS]
             names = ", ".join(f"{rows.columns[c]} on line {lines[n]}" for n, c in listed)
             count = "1 cell" if len(cells) == 1 else f"{len(cells):,} cells"
             more = ", ..." if len(cells) > len(listed) else ""

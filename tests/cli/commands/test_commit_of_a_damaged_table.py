@@ -102,6 +102,33 @@ def test_the_hint_keeps_a_later_correction(tmp_path) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("separator", ",;")
+def test_a_revert_repairs_what_later_commits_have_left(tmp_path, separator) -> None:
+    def saved(cells: list[str]) -> str:
+        return table(rest + cells).replace(",", separator)
+
+    rest = ["x"] * 20
+    old = table([*rest, "01", "02", "03", "04", "5.0", "6.0"])
+    ann, _ = commit(tmp_path, old, saved(["1", "2", "3", "4", "5.0", "6.0"]))
+    ann.commit("later", {"t.csv": saved(["01", "09", "77", "4", "5", "6", "4"])})
+    ann.run("mv", "t.csv", "u.csv")
+    ann.run("commit", "-m", "rename")
+    ann.run("revert", "HEAD~2", "--spelling")
+    assert ann.read("u.csv") == table([*rest, "01", "09", "77", "04", "5", "6", "4"])
+
+
+@pytest.mark.slow
+def test_restore_says_how_to_repair_what_you_have_staged(tmp_path) -> None:
+    ann = Terminal.init(tmp_path)
+    ann.commit("start", {"t.csv": table(["008", "012"])})
+    ann.write("t.csv", table(["8", "12"]))
+    ann.run("add", "t.csv")
+    assert "add `--source HEAD`" in ann.run("restore", "--spelling").err
+    ann.run("restore", "--spelling", "--source", "HEAD")
+    assert ann.read("t.csv") == table(["008", "012"])
+
+
+@pytest.mark.slow
 def test_one_lost_letter_is_enough(tmp_path) -> None:
     old = table(["Łask"] + ["Ulm"] * 20)
     ann, done = commit(tmp_path, old, old.replace("Ł", "?"))

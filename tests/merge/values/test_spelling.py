@@ -93,6 +93,32 @@ REPAIRS = {
         "who,a,b,c,v|Bob,q,q,q,8|Cy,r,r,r,8|Ann,x,y,z,8|",
         "who,a,b,c,v|Bob,q,q,q,8.0|Cy,r,r,r,8.0|Ann,x,y,z,8|",
     ),
+    "a new row with the respelled key of a deleted one": (
+        "k,who,town|07,Ann,Ulm|08,Bob,Hof|09,Cy,Aue|",
+        "k,who,town|7,Zed,Rom|8,Bob,Hof|9,Cy,Aue|",
+        "k,who,town|7,Zed,Rom|08,Bob,Hof|09,Cy,Aue|",
+    ),
+    "a new title that pandas might have numbered": (
+        "k,PM2,v|a,5,01|b,6,02|",
+        "k,PM2.5,v|a,5,1|b,6,2|",
+        "k,PM2.5,v|a,5,01|b,6,02|",
+    ),
+    "one title of two that are alike": ("k,01,02|a,5,6|", "k,1,02|a,5,6|", "k,1,02|a,5,6|"),
+    "dates as titles, and a new title": (
+        "k,2020-03-25|a,5|b,6|",
+        "id,3/25/20|a,5|b,6|",
+        "id,2020-03-25|a,5|b,6|",
+    ),
+    "a new first row without a header": (
+        "a,x,8.0|b,y,2.0|c,z,5.0|",
+        "d,x,8|b,y,2|c,z,5|",
+        "d,x,8|b,y,2.0|c,z,5.0|",
+    ),
+    "emptied cells, while pandas would have emptied more": (
+        "k,a,b,v|p,NA,NA,01|q,NA,n/a,02|",
+        "k,a,b,v|p,,NA,1|q,,n/a,2|",
+        "k,a,b,v|p,,NA,01|q,,n/a,02|",
+    ),
     "one date with day and month swapped": (
         "k,v|a,2024-03-05|b,2024-03-06|c,2024-03-07|",
         "k,v|a,3/5/24|b,6/3/24|c,3/7/24|",
@@ -139,6 +165,29 @@ def test_a_table_gets_its_encoding_back(before: str, after: str, towns: str, new
     old = f"k,town|a,{towns}|"
     found = Respellings([as_file(old, before)], as_file(f"{old}c,{new}|", after))
     assert Repair(found).content == as_file(f"{old}c,{new}|", before)
+
+
+@pytest.mark.parametrize(("page", "town"), [("cp1250", "Łódź"), ("cp1251", "Москва")])
+def test_new_letters_that_fit_several_code_pages_are_refused(page: str, town: str) -> None:
+    found = Respellings([as_file("k,town|a,Köln|")], as_file(f"k,town|a,Köln|b,{town}|", page))
+    with pytest.raises(CannotWrite, match="code pages"):
+        Repair(found)
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        (as_file("k|Ulm|", "utf-8-sig"), as_file("k|Ulm|Köln|", "cp1252")),
+        (as_file("k|Köln|", "cp1252"), as_file("k|Köln|Łódź|", "utf-8-sig")),
+    ],
+)
+def test_a_table_that_keeps_its_new_encoding_gets_no_other_bom(old: bytes, new: bytes) -> None:
+    assert Repair(Respellings([old], new)).content == new
+
+
+def test_a_decimal_comma_in_a_column_of_whole_numbers_is_named() -> None:
+    repair = Repair(Respellings([as_file("k,n|a,1|b,2|")], as_file("k;n|a;1|b;2,5|")))
+    assert (repair.content, repair.unrepaired) == (as_file('k,n|a,1|b,"2,5"|'), {(1, 1)})
 
 
 def test_new_and_edited_cells_are_named_if_they_look_damaged() -> None:

@@ -2,6 +2,7 @@
 
 Idea.        A revert merges the way from a commit back to its parent. For a part, that way ends at
              the commit's own tree, with only this part as the parent had it.
+             A spelling is repaired in the tip itself, so that no later edit conflicts with it.
 Invariant.   Everything else is equal at both ends of the way, so the merge leaves it alone.
              That includes the files that an earlier revert has undone.
 """
@@ -39,7 +40,7 @@ from pyvcs.paths.tree_paths import with_folders
 from pyvcs.queries.concurrent_edits import ValueChange, as_last_edit
 from pyvcs.queries.diff import FileDiff, diff_commits, with_renames
 from pyvcs.queries.pathspec import Pathspec, parse_pathspec
-from pyvcs.queries.spelling import repaired, tables_of_commit
+from pyvcs.queries.spelling import repaired, spelling_to_undo, tables_of_commit
 from pyvcs.queries.value_diff import in_both_versions, select_values
 from pyvcs.replica import Replica
 
@@ -49,6 +50,8 @@ class Undo(NamedTuple):
 
     changes: Changes
     places: list[Place]
+    is_of_tip: bool = False
+    """Whether these are files of the tip instead."""
 
 
 class Part(Protocol):
@@ -172,19 +175,31 @@ class Spelling:
         return f"the spelling of {self.files.name if self.files else 'its tables'}"
 
     def undo(
-        self, replica: Replica, overlay: OverlayStore, commit: Oid, parent: Oid | None, _tip: Oid, /
+        self, replica: Replica, overlay: OverlayStore, commit: Oid, parent: Oid | None, tip: Oid, /
     ) -> Undo:
-        """Return the tables with their old spelling. Raises PathUnknown if all still have it."""
+        """Return the repaired tables of `tip`. Raises PathUnknown if the commit respelled none."""
         files = self.files or Files([b""])
         paths = {file.path for file in files.changed(replica, commit, parent)}
-        contents: dict[bytes, File | None] = {}
-        for versions in tables_of_commit(replica, commit):
-            file = versions[0]
-            if file.path in paths and (content := repaired(replica, versions)[0]) != file.new():
-                contents |= _with_content(overlay, file, content, ()).changes
-        if not contents:
+        tables = (each for each in tables_of_commit(replica, commit) if each[0].path in paths)
+        if not (damaged := [(each, found) for each in tables if (found := spelling_to_undo(each))]):
             raise PathUnknown(f"{commit.short()} didn't change {self.name}")
-        return Undo(contents, [Place(path, "/ (spelling)") for path in contents])
+        later = {f.source or f.path: f for f in with_renames(diff_commits(replica, commit, tip))}
+        contents: dict[bytes, File | None] = {}
+        for versions, found in damaged:
+            now = later.get(versions[0].path)
+            since = [_followed_by(each, now) for each in versions] if now else versions
+            if any(map(FileDiff.is_edited_table, since)):
+                content, _ = repaired(replica, since, found if now else None)
+                contents |= _with_content(overlay, since[0], content, ()).changes
+        if not contents:
+            raise PathUnknown(
+                f"{in_quotes(versions[0].path)} has since been deleted, or changed back"
+            )
+        return Undo(contents, [Place(path, "/ (spelling)") for path in contents], is_of_tip=True)
+
+
+def _followed_by(first: FileDiff, then: FileDiff) -> FileDiff:
+    return replace(then, before=first.before, old=first.old, size_before=first.size_before)
 
 
 @dataclass(frozen=True, slots=True)
@@ -310,7 +325,8 @@ def revert_patch(
     places = _still_to_undo(replica, commit, undo.places, undone, tip)
     if not places:
         return None
-    tree = replica.history.graph.tree(commit)
+    start, ends = (tip, (tip,)) if undo.is_of_tip else (commit, parents)
+    tree = replica.history.graph.tree(start)
     changes = {place.path: undo.changes[place.path] for place in places}
     result = apply_changes(overlay, overlay, tree, changes)
     if others := [path for path, _, _ in differences(overlay, tree, result) if path not in changes]:
@@ -321,7 +337,7 @@ def revert_patch(
     if part is not None:
         subject += f" in {part.name}"
     message = f"{subject}\n\n{revert_record(replica, commit, parent, places)}"
-    return Patch(commit, (commit,), parents, message, after_tree=(overlay, result))
+    return Patch(commit, (start,), ends, message, after_tree=(overlay, result))
 
 
 def _still_to_undo(
