@@ -201,6 +201,7 @@ class FileWriter:
         self._staged: dict[bytes, bytes] = {}  # the temporary file for each path
         self._sources: dict[bytes, Replacement] = {}  # the removal of each file that moves
         self._moved: set[bytes] = set()  # both paths of those that have been renamed
+        self._inodes: set[int] = set()  # of the old files that we have begun to change
 
     def __enter__(self) -> Self:
         return self
@@ -414,6 +415,10 @@ class FileWriter:
     def _check_unchanged(self, replacement: Replacement, now: FileStat | None) -> None:
         """Raise an error unless the path of a file is as it was found."""
         expected = None if replacement.found is None else replacement.found.stat
+        if now and expected:
+            if now.inode in self._inodes:  # We have changed a hard link to it, and so its stat.
+                expected = expected._replace(changed=now.changed)
+            self._inodes.add(now.inode)
         if now == expected:
             return
         if replacement.found is None and self._worktree.is_free(replacement.path):

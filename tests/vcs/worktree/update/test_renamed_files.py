@@ -55,6 +55,23 @@ def test_an_edit_gets_a_new_date(tmp_path: Path) -> None:
     assert (root_of(replica) / "b").stat().st_mtime > DATE
 
 
+@pytest.mark.parametrize("second", [{"new/b": TEXT}, {"b": "edited"}, {"b": None}])
+def test_hard_links_to_one_file_can_both_change(
+    tmp_path: Path, second: dict[str, str | None]
+) -> None:
+    replica = new_repository(tmp_path / "here")
+    root = root_of(replica)
+    commit(replica, {"a": TEXT, "b": TEXT})
+    switch(replica, "other", create=True)
+    commit(replica, {"a": None, "b": None, "new/a": TEXT} | second)
+    switch(replica, "main")
+    (root / "b").unlink()
+    (root / "b").hardlink_to(root / "a")
+    switch(replica, "other")
+    assert (root / "new/a").read_text() == TEXT
+    assert not status(replica).changes
+
+
 def test_it_is_copied_to_another_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     replica = about_to_receive(tmp_path, "a", {"disk/b": TEXT})
     rename = replace_files._replace
