@@ -124,8 +124,8 @@ class Arrivals:
         self, path: bytes, save: Save, is_unread: Callable[[bytes, str], bool]
     ) -> Overwritten | None:
         head = self._oid_in(self._refs, path)
-        name = path if path in self._record else self._former_names.get(str(head))
-        if head is None or name is None or not (name == path or self._worktree.is_free(name)):
+        name = self._recorded_name(path)
+        if head is None or name not in self._record:
             return None
         arrivals = self._current(name, head)
         is_merge = isinstance(save, File) and [it.version for it in arrivals[1:]] == [save.oid]
@@ -207,7 +207,7 @@ class Arrivals:
 
     def forget(self, paths: Collection[bytes]) -> None:
         """Let the next save of these files count as an ordinary edit."""
-        self._save({}, without=paths)
+        self._save({}, without=set(map(self._recorded_name, paths)))
 
     def _save(self, rows: _Record, *, without: Collection[bytes]) -> None:
         def updated(record: _Record) -> _Record:
@@ -246,10 +246,19 @@ class Arrivals:
             if written == last.version or not last.olds:
                 return written == last.version
             with suppress(PyvcsError):
-                old, arrived, save = map(self._text, (last.olds[0], last.version, written))
-                if old and arrived and save:
-                    return not undoes_a_line(old=old, arrived=arrived, save=save)
+                *olds, arrived, save = texts = list(
+                    map(self._text, (*last.olds, last.version, written))
+                )
+                undoes = (undoes_a_line(old=old, arrived=arrived, save=save) for old in olds)
+                return all(texts) and not any(undoes)
         return False
+
+    def _recorded_name(self, path: bytes) -> bytes:
+        """Return the path at which a file's version has arrived. You may have renamed it since."""
+        if path in self._record:
+            return path
+        former = self._former_names.get(str(self._oid_in(self._refs, path)))
+        return former if former and self._worktree.is_free(former) else path
 
     @cached_property
     def _former_names(self) -> dict[str, bytes]:

@@ -47,6 +47,40 @@ def test_the_hints_show_the_loss_and_confirm_it(bob: Terminal, line: str) -> Non
 
 
 @pytest.mark.parametrize(
+    "rename",
+    [
+        "mv *.csv new.csv",
+        "pyvcs mv 'my orders.csv' new.csv",
+        "pyvcs mv *.csv new.csv && pyvcs commit -m x",
+    ],
+)
+def test_a_renamed_file_is_stopped_and_confirmed_under_its_new_name(
+    bob: Terminal, rename: str
+) -> None:
+    bob.run("pull")
+    assert bob.type_line(rename).code == 0
+    bob.write("new.csv", ARRIVED.replace("D4,kale,4\n", "E\n"))
+    _, show, _, confirm, _ = bob.type_line("pyvcs commit -Am x").err.split("`")
+    assert "kale" in bob.type_line(show).out
+    bob.type_line(confirm)
+    bob.run("commit", "-Am", "drop the kale")
+
+
+def test_a_stash_confirms_nothing(bob: Terminal) -> None:
+    bob.run("pull")
+    bob.write("my orders.csv", STALE)
+    assert is_stopped(bob, "pyvcs stash && pyvcs stash pop && pyvcs commit -am edit")
+
+
+def test_you_may_restore_a_version_between_two_arrivals(bob: Terminal) -> None:
+    bob.run("pull")
+    bob.at(bob.folder.parent / "ann").commit("no kale", {"my orders.csv": OLD})
+    assert bob.type_line("pyvcs pull && pyvcs restore --source HEAD~ .").code == 0
+    bob.write("my orders.csv", ARRIVED.replace("beans,1", "beans,9"))
+    bob.run("commit", "-am", "kale after all")
+
+
+@pytest.mark.parametrize(
     ("before", "line", "stops"),
     [
         ({"other": "x"}, "pyvcs pull --rebase", True),

@@ -14,10 +14,11 @@ from pyvcs.errors import Refused
 from pyvcs.merge.conflicts.names import moved_conflict_path, parse_conflict_name, subject_of
 from pyvcs.objects.store.tree_files import Changes, File, commit_differences
 from pyvcs.paths.path_text import path_argument, some_paths
-from pyvcs.queries.renames import renames_among
+from pyvcs.queries.renames import renames_among, uncommitted_renames
 from pyvcs.queries.worktree_scan import WorktreeScan
+from pyvcs.refs.stage import staged_files
 from pyvcs.replica import Replica
-from pyvcs.worktree.changes import ChangedFile
+from pyvcs.worktree.changes import ChangedFile, ChangeKind
 from pyvcs.worktree.git_excludes import content_or_empty
 from pyvcs.worktree.held_files import base_file
 from pyvcs.worktree.ignore_rules import Ignore, local_excludes
@@ -81,11 +82,13 @@ def check_no_markers_left(replica: Replica, contents: Contents) -> None:
 
 def check_not_stale(replica: Replica, contents: Contents, confirmed: Collection[bytes]) -> None:
     """Raise Refused if a file looks as if it was saved from a copy that lacks what has arrived."""
-    if paths := sorted(replica.arrivals().stale_saves(contents).keys() - confirmed):
+    stale = _stale_saves(replica, contents)
+    if paths := sorted(stale.keys() - confirmed):
         names = " ".join(map(path_argument, paths))
+        shown = " ".join(map(path_argument, sorted({*paths, *(stale[path] for path in paths)})))
         raise Refused(
             f"nothing was committed, because {_lacks_arrival(paths)}",
-            hint=f"`pyvcs diff HEAD -- {names}` shows what you would undo; put that back,"
+            hint=f"`pyvcs diff HEAD -- {shown}` shows what you would undo; put that back,"
             f" or run `pyvcs add {names}` if you mean to drop it",
             python='put these changes back, or drop them with `paths=[".", PATH]`',
         )
@@ -93,11 +96,34 @@ def check_not_stale(replica: Replica, contents: Contents, confirmed: Collection[
 
 def confirm_stale_saves(replica: Replica, scan: WorktreeScan, named: Collection[bytes]) -> None:
     """Let commits take the `named` files although they are stale, and warn of that."""
-    arrivals = replica.arrivals()
+    saves: dict[bytes, WorktreeEntry | None]
     saves = {path: entry for path in named if (entry := scan.worktree.look(path))}
-    if paths := sorted(arrivals.stale_saves(saves)):
-        arrivals.forget(paths)
-        replica.warn(_lacks_arrival(paths))
+    for path in (*scan.changes, *staged_files(replica.store, replica.refs)) if saves else ():
+        if not (parse_conflict_name(path) or scan.worktree.look(path)):
+            saves[path] = None  # A named file may have been renamed from there.
+    if stale := _stale_saves(replica, saves):
+        replica.arrivals().forget(stale.values())
+        replica.warn(_lacks_arrival(sorted(stale)))
+
+
+def _stale_saves(replica: Replica, saves: Contents) -> dict[bytes, bytes]:
+    """Return the committed path of each stale save, by the path that it has now."""
+    renames = functools.cache(
+        lambda: uncommitted_renames(replica, _added_and_deleted(replica, saves))
+    )
+    stale = replica.arrivals().stale_saves(saves, renames)
+    return {path: renames().get(path, path) for path in stale}
+
+
+def _added_and_deleted(replica: Replica, saves: Contents) -> list[ChangedFile]:
+    refs, changes = replica.refs, []
+    for path, save in saves.items():
+        before = base_file(replica.store, refs.position.commit, refs.held, path)
+        if before and save is None:
+            changes.append(ChangedFile(path, ChangeKind.DELETED, before, None))
+        elif not before and (entry := replica.worktree.look(path)):
+            changes.append(ChangedFile(path, ChangeKind.ADDED, None, entry))
+    return changes
 
 
 def _lacks_arrival(paths: Collection[bytes]) -> str:
