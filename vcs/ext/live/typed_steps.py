@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from functools import cached_property
 
 from pyvcs.merge.json.json_patch import PatchOperation, Splice
 from pyvcs.merge.json.write_json import dump_json
@@ -63,16 +64,22 @@ class TypedSteps:
         self._steps: dict[Oid, Step] = {}
         self._free_bytes = max_bytes
 
+    @cached_property
+    def postponed(self) -> TypedSteps:
+        """Keys that aren't united yet. Each step leads back to the commit before the first key."""
+        return TypedSteps()
+
     def add(self, parent: Oid, step: Step) -> None:
         """Remember the step from a commit to its child, instead of any earlier one."""
-        self._forget(parent)
+        self.forget(parent)
         self._steps[parent] = step
         self.last_child = step.child
         self._free_bytes -= step.size
         while self._free_bytes < 0:
-            self._forget(next(iter(self._steps)))
+            self.forget(next(iter(self._steps)))
 
-    def _forget(self, parent: Oid) -> None:
+    def forget(self, parent: Oid) -> None:
+        """Drop the step from a commit, if there is one."""
         if step := self._steps.pop(parent, None):
             self._free_bytes += step.size
 

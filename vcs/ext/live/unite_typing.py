@@ -4,6 +4,8 @@ Idea.        A merge sees only versions, so it can't tell whose letter or blank 
              can: those of each side are moved past those of the other. At one position ours come
              first, as the caret does, so each person's letters stay in one piece. If both begin
              between blanks, a separator goes between them, until our own line break replaces it.
+             A word shows that their texts are two, and not two edits of one amount. From then
+             on, numbers at the border count as two, and a separator keeps their digits apart.
 Invariant.   The result has exactly the characters and numbers that the sides wrote, apart from that
              separator. None of them is in or next to a selection that the other side has removed.
 Cost.        The product of the numbers of splices, and a copy of the text for each splice.
@@ -16,7 +18,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from dataclasses import replace
+from dataclasses import astuple, replace
 from typing import NamedTuple
 
 from pyvcs.merge.json.json_patch import Splice
@@ -25,12 +27,22 @@ from pyvcs.merge.text.merge_words import keeps_numbers
 _EMPTY_LINE = re.compile(r"(\r?\n)(?=[\r\n]|\Z)")
 """The line break before an empty line."""
 
+_TOUCHING_DIGITS = re.compile(r"(?:(?<=[0-9])|(?<=[0-9][-:/,.]))[-:/,.]?[0-9]")
+
 
 class Key(Splice):
     """A splice that is still right behind the character after which it was typed."""
 
 
-class _Separator(Splice):
+class _End(Key):
+    """A key that ends a person's text, in front of the text of somebody else."""
+
+
+class _Start(Splice):
+    """The start of a person's text, in front of which somebody else has typed a word."""
+
+
+class _Separator(_Start):
     """A blank or a line break that nobody typed. It comes first in the splices to its typist."""
 
 
@@ -54,16 +66,22 @@ def unite_typing(*, base: str, ours: list[Splice], theirs: list[Splice]) -> Cros
     crossed = _crossed(ours, theirs)
     if crossed is None:
         return None
-    separator = _separator_at(base, ours[0].at)
-    meets_their_word = _is_before_word(_after(their_text, crossed.ours), crossed.ours[-1])
-    if separator and meets_their_word and not _is_before_word(our_text, ours[-1]):
-        between = ours[-1].path, _caret_after(ours[-1]), 0, separator
-        if apart := _crossed([*ours, Splice(*between)], theirs):
-            crossed = Crossed(apart.ours, [_Separator(*between), *apart.theirs])
-    crossed = _without_needless_separator(crossed)
-    merged = _after(their_text, crossed.ours)
-    is_clean = keeps_numbers(base=base, ours=our_text, theirs=their_text, merged=merged)
-    return crossed if is_clean else None
+    merged, last = _after(their_text, crossed.ours), crossed.ours[-1]
+    is_before_word = _is_before_word(our_text, ours[-1])
+    meets_their_word = _is_before_word(merged, last) and not is_before_word
+    separator = _separator_at(base, ours[0].at) if meets_their_word else ""
+    if isinstance(last, _End) and _TOUCHING_DIGITS.match(merged, _caret_after(last)):
+        separator = separator or " "
+    between = ours[-1].path, _caret_after(ours[-1]), 0, separator
+    apart = _crossed([*ours, Key(*between)], theirs) if separator else None
+    # A new separator is no border yet, or two bare amounts would pass as `200 150`.
+    to_ours = [Splice(*between), *apart.theirs] if apart else crossed.theirs
+    their_text, merged = _with_borders(base, theirs), _with_borders(our_text, to_ours)
+    if not keeps_numbers(base=base, ours=our_text, theirs=their_text, merged=merged):
+        return None
+    if apart:
+        crossed = Crossed(apart.ours, [_Separator(*between), *apart.theirs])
+    return _without_needless_separator(crossed, ("\n", " ") if is_before_word else ("\n",))
 
 
 def _crossed(ours: Sequence[Splice], theirs: Sequence[Splice]) -> Crossed | None:
@@ -78,9 +96,9 @@ def _crossed(ours: Sequence[Splice], theirs: Sequence[Splice]) -> Crossed | None
         for index, other in enumerate(crossed.theirs):
             gap = 1 if _must_not_touch(moved, other) else 0
             if moved.at + moved.remove + gap <= other.at and not _splits_word(moved, other):
-                crossed.theirs[index] = _behind(other, moved)
+                moved, crossed.theirs[index] = _in_order(moved, other)
             elif other.at + other.remove + gap <= moved.at:
-                moved = _behind(moved, other)
+                crossed.theirs[index], moved = _in_order(other, moved)
             else:
                 return None
         crossed.ours.append(moved)
@@ -101,12 +119,28 @@ def _splits_word(ours: Splice, theirs: Splice) -> bool:
     return is_tie and ours.value[:1].isspace() and isinstance(theirs, Key)
 
 
-def _behind(splice: Splice, earlier: Splice) -> Splice:
-    """Return a splice as it applies after one at an earlier position, or at the same."""
-    at = splice.at + len(earlier.value) - earlier.remove
-    if isinstance(splice, Key) and splice.at == earlier.at:
-        return Splice(splice.path, at, splice.remove, splice.value)
-    return replace(splice, at=at)
+def _in_order(first: Splice, second: Splice) -> tuple[Splice, Splice]:
+    """Return two splices, the second as it applies after the first. Mark a border between them."""
+    moved = replace(second, at=second.at + len(first.value) - first.remove)
+    if second.at == first.at and not isinstance(second, _Start):
+        has_word = any(map(str.isalpha, first.value))
+        moved = (_Start if has_word else Splice)(*astuple(moved))
+    if isinstance(first, Key) and isinstance(moved, _Start) and moved.at == _caret_after(first):
+        return _End(*astuple(first)), moved
+    return first, moved
+
+
+def _with_borders(text: str, splices: Sequence[Splice]) -> str:
+    """Apply splices, and break the line where a blank is the border between two people's texts."""
+    cells = ["", *text]  # Each cell is a character, and has a NUL if a border follows it.
+    for each in splices:
+        cells[each.at + 1 : each.at + 1 + each.remove] = each.value
+        if isinstance(each, _End):
+            cells[each.at] = cells[each.at][:1]
+            cells[_caret_after(each)] += "\0"
+        elif isinstance(each, _Start):
+            cells[each.at] += "\0"
+    return re.sub(r"\0+ | \0+", "\n", "".join(cells)).replace("\0", "")
 
 
 def _after(text: str, splices: Sequence[Splice]) -> str:
@@ -136,11 +170,11 @@ def _is_before_word(text: str, last: Splice) -> bool:
     return not last.value.endswith("\n") and bool(text[caret : caret + 1].strip())
 
 
-def _without_needless_separator(crossed: Crossed) -> Crossed:
-    """Let a line break that we have typed replace the separator behind it."""
+def _without_needless_separator(crossed: Crossed, endings: tuple[str, ...]) -> Crossed:
+    """Let one of the `endings` that we have typed replace the separator behind it."""
     last = crossed.ours[-1]
     has_separator = crossed.theirs and isinstance(crossed.theirs[0], _Separator)
-    if not (has_separator and last.value.endswith("\n")):
+    if not (has_separator and last.value.endswith(endings)):
         return crossed
     separator, *rest = crossed.theirs
     without = _crossed([Splice(separator.path, separator.at, len(separator.value), "")], rest)

@@ -78,6 +78,8 @@ class _EditMerge:
             return united
         if tip == self.edit.seen.commit:
             return self.own
+        if self.typing:
+            self.typing.postpone()
         if has_missed_a_conflict:
             return self._merged_into_sides(tip)
         if not self._strings:
@@ -137,7 +139,7 @@ class _EditMerge:
             heads.add(self._own_side(old_heads, self._tip_of(*old_heads, self.own)))
         if not self.typing and heads == {*old_heads, self.own}:
             return None
-        again = self._tip_of(*heads)
+        again = self._tip_of(*(self.typing.reunited(heads) if self.typing else heads))
         return again if cause == tip else self._with_merge_replaced(tip, old=cause, new=again)
 
     def _side_with_edit(self, head: Oid, merged: Oid) -> Oid:
@@ -199,6 +201,7 @@ class _EditMerge:
         ]
         if not operations:
             return side
+        self.reader.steps.postponed.forget(self.own)  # Uniting the keys could double these words.
         old = self._read(side)
         new = old.with_value(patched(old.value, operations))
         replica = self.reader.replica

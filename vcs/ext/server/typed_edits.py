@@ -10,6 +10,8 @@ from __future__ import annotations
 
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from itertools import permutations
+from typing import cast
 
 from pyvcs.errors import PyvcsError
 from pyvcs.ext.live.document_version import DocumentReader, DocumentVersion
@@ -44,6 +46,31 @@ class Typing:
         """Return the typing of an edit, or None if it is more than a few keys in one string."""
         keys = _recent_keys([each for each in edit.operations if isinstance(each, Splice)])
         return cls(reader, edit, keys, own) if keys and _is_only_typing(edit) else None
+
+    def postpone(self) -> None:
+        """Remember keys that got a conflict. `3` and `2` are no amount once `3 sails` is typed."""
+        seen, postponed = self.edit.seen, self.reader.steps.postponed
+        earlier = postponed.after(seen.commit)
+        if not earlier or earlier.operations_on(seen.path, is_text=seen.is_text) is None:
+            earlier = Step(seen.commit, seen.path, seen.is_text)
+        if len(earlier.operations) < MAX_KEYS:
+            postponed.add(self.own, replace(earlier, operations=[*earlier.operations, *self.keys]))
+
+    def reunited(self, heads: set[Oid]) -> set[Oid]:
+        """Return the heads of a conflict, and unite those whose postponed keys fit by now."""
+        reader, missing = self.reader, self.reader.replica.history.missing
+        for own, head in permutations(sorted(heads), 2):
+            step, other = map(reader.steps.postponed.after, (own, head))
+            if not (step and step.path) or (other and other.child == step.child):
+                continue  # Two that wait join the first typist, whose steps lead to the head.
+            unseen, typed = (set(missing(wants=[own], haves=[oid])) for oid in (head, step.child))
+            if unseen == typed:  # The head has what came before the keys, and none of them.
+                seen = reader.read(step.child, step.path, as_text=step.is_text)
+                edit = replace(self.edit, seen=seen, operations=step.operations)
+                typing = Typing(reader, edit, cast("list[Splice]", step.operations), own)
+                if _is_only_typing(edit) and (united := typing.united_with(head)):
+                    return self.reunited(heads - {own, head} | {united})
+        return heads
 
     def united_with(self, head: Oid) -> Oid | None:
         """Move the keys past what others have changed until `head`, and commit the result."""

@@ -138,6 +138,21 @@ def test_two_people_type_in_front_of_a_word(
         expect(located(person, "main .conflict")).to_have_count(0)
 
 
+def test_two_people_type_sentences_with_numbers(people: Pair, start: Start) -> None:
+    fields = start("numbers.md", "Second paragraph\n")
+    place_carets(fields, "Second ")
+    for person in people:
+        person.page.evaluate(NEVER_PAUSE)
+    for keys in ("1", "4"), ("2 ap", "5 BE"), ("ples at 1", "ARS FOR 3"), ("0:30 ", "00 "):
+        type_at_once(people, *keys)
+    for person, field in zip(people, fields, strict=True):
+        person.page.evaluate("void (window.setTimeout = usualTimeout)")
+        field.blur()
+    for person, field in zip(people, fields, strict=True):
+        expect(field).to_have_value("Second 45 BEARS FOR 300 12 apples at 10:30 paragraph\n")
+        expect(located(person, "main .conflict")).to_have_count(0)
+
+
 def test_two_people_who_begin_in_an_empty_line_get_one_each(people: Pair, start: Start) -> None:
     fields = start("empty.md", "Plan\n\nEnd\n")
     place_carets(fields, "Plan\n")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+import re
 import time
 from collections.abc import Iterator
 from itertools import count, pairwise, permutations
@@ -42,8 +43,14 @@ driver = "text"
 path = "strict*.rst"
 place = [{pointer = "", strict = true}]
 """
-RUNS = ["the alpha echo", "then bravo fox", "to kilo lima"]
+RUNS = ["the 12 alpha at 10:30", "then bravo 4.50 fox", "to 300 kilo 7"]
 """What three people type. They begin with the same letters."""
+
+SENTENCES = [
+    ("3 sails are torn, buy 20 more.", "2 ropes cost 45 euros today."),
+    ("12 apples at 10:30", "45 BEARS FOR 300"),
+    ("buy 20", "300 nails for 4.50"),
+]
 
 _ids = count()
 
@@ -94,6 +101,34 @@ def test_each_run_stays_in_one_piece(api: httpx.Client, seed: int) -> None:
     text = value["cards"][0]["text"] if isinstance(value, dict) else value
     assert all(run in text for run in RUNS), text
     assert sorted(text.split()) == sorted(" ".join([start, *RUNS]).split())
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", seed_range(12))
+def test_sentences_with_numbers_stay_in_one_piece(api: httpx.Client, seed: int) -> None:
+    """No page catches up, because it holds back news that bring a digit to its caret."""
+    chance = random.Random(seed)
+    before, form, after = [
+        ("Second ", "{} ", "paragraph"),
+        ("Go.", " {}", "\nEnd"),
+        ("Go ", "{}", "\nEnd"),
+        ("", "{} ", "Second"),
+    ][seed % 4]
+    runs = [form.format(sentence) for sentence in SENTENCES[seed % 3]]
+    pointer = chance.choice(["", "/title"])
+    start = before + after
+    url = create(api, "s.json", {"title": start}) if pointer else create(api, "s.md", start)
+    keys = {Page(api, url, len(before), pointer): run for run in runs}
+    numbers = re.findall(r"\d+", " ".join(runs))
+    for page, some in in_turns(keys, chance):
+        page.type(some)
+        value = api.get(url).json()["value"]
+        text = value["title"] if pointer else value
+        for shown in re.findall(r"\d+", text):
+            assert any(number.startswith(shown) for number in numbers), text
+    assert result(api, url) != "conflict"
+    between = " " if form == "{}" else ""
+    assert text in [before + between.join(order) + after for order in permutations(runs)]
 
 
 @pytest.mark.slow
@@ -207,6 +242,10 @@ def test_a_conflict_about_a_number_names_its_authors_and_can_be_resolved(api: ht
         ("a\n\nb", (2, "the boat"), (2, "two oars"), "a\ntwo oars\nthe boat\nb"),
         ("ech", (3, "o"), (3, " golf"), "echo golf"),
         ("is  euro", (3, "150"), (3, "200"), "conflict"),
+        ("is  euro", (3, "150 net"), (3, "200"), "conflict"),
+        ("is 500", (3, "or 1 "), (3, "or 2 "), "conflict"),
+        ("a boat", (2, "45 m "), (2, "no. 1"), "a no. 1 45 m boat"),
+        ("a boat", (2, "45 m "), (2, "no. 1 "), "a no. 1 45 m boat"),
         ("", (0, "tea"), (0, "rice"), "rice tea"),
         ("- a\n", (4, "- tea"), (4, "- rice"), "- a\n- rice\n- tea"),
         ("Go.", (3, " On"), (3, "\n"), "Go. On\n"),
@@ -276,22 +315,10 @@ def test_words_are_checked_unless_people_see_each_other_type(
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    ("field", "first", "second", "expected"),
-    [
-        ("title", "red ", "red ", "Paint the red boat"),
-        ("details", "red ", "old ", "conflict"),
-        ("title", "re ", "ol ", "Paint the ol re boat"),
-    ],
-)
-def test_the_client_of_rc6_types_only_a_few_keys_at_once(
-    api: httpx.Client, field: str, first: str, second: str, expected: str
-) -> None:
-    """Its `set` sends a splice with a `time`, and doesn't say whether that was `typed`."""
-    url = create(api, "c.json", {field: "Paint the boat"})
-    splices = (splice_at(10, 0, value) | {"path": f"/{field}"} for value in (first, second))
-    edits = ({"time": time.time_ns() // 1_000_000, "ops": [splice]} for splice in splices)
-    assert result_of_both(api, url, *edits) in (expected, {field: expected})
+def test_an_edit_with_a_time_has_to_say_that_it_was_typed(api: httpx.Client) -> None:
+    url = create(api, "c.md", "helo")
+    edit = {"time": time.time_ns() // 1_000_000, "ops": [splice_at(3, 0, "l")]}
+    assert result_of_both(api, url, edit, edit) == "hello"
 
 
 @pytest.mark.slow
