@@ -28,6 +28,7 @@ _EMPTY_LINE = re.compile(r"(\r?\n)(?=[\r\n]|\Z)")
 """The line break before an empty line."""
 
 _TOUCHING_DIGITS = re.compile(r"(?:(?<=[0-9])|(?<=[0-9][-:/,.]))[-:/,.]?[0-9]")
+"""A position between two digits, which may also have a point or the like between them."""
 
 
 class Key(Splice):
@@ -62,13 +63,12 @@ def unite_typing(*, base: str, ours: list[Splice], theirs: list[Splice]) -> Cros
     [(0, 'tea'), (3, ' ')]
     >>> unite_typing(base="10", ours=[Splice("", 2, 0, "0")], theirs=[Splice("", 2, 0, "5")])
     """
-    our_text, their_text = _after(base, ours), _after(base, theirs)
-    crossed = _crossed(ours, theirs)
-    if crossed is None:
+    if (crossed := _crossed(ours, theirs)) is None:
         return None
-    merged, last = _after(their_text, crossed.ours), crossed.ours[-1]
-    is_before_word = _is_before_word(our_text, ours[-1])
-    meets_their_word = _is_before_word(merged, last) and not is_before_word
+    our_text, merged = _after(base, ours), _after(base, [*theirs, *crossed.ours])
+    last = crossed.ours[-1]
+    meets_our_word = _is_before_word(our_text, ours[-1])
+    meets_their_word = _is_before_word(merged, last) and not meets_our_word
     separator = _separator_at(base, ours[0].at) if meets_their_word else ""
     if isinstance(last, _End) and _TOUCHING_DIGITS.match(merged, _caret_after(last)):
         separator = separator or " "
@@ -81,7 +81,7 @@ def unite_typing(*, base: str, ours: list[Splice], theirs: list[Splice]) -> Cros
         return None
     if apart:
         crossed = Crossed(apart.ours, [_Separator(*between), *apart.theirs])
-    return _without_needless_separator(crossed, ("\n", " ") if is_before_word else ("\n",))
+    return _without_needless_separator(crossed, ("\n", " ") if meets_our_word else ("\n",))
 
 
 def _crossed(ours: Sequence[Splice], theirs: Sequence[Splice]) -> Crossed | None:

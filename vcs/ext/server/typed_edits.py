@@ -11,7 +11,6 @@ from __future__ import annotations
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from itertools import permutations
-from typing import cast
 
 from pyvcs.errors import PyvcsError
 from pyvcs.ext.live.document_version import DocumentReader, DocumentVersion
@@ -53,8 +52,7 @@ class Typing:
         earlier = postponed.after(seen.commit)
         if not earlier or earlier.operations_on(seen.path, is_text=seen.is_text) is None:
             earlier = Step(seen.commit, seen.path, seen.is_text)
-        if len(earlier.operations) < MAX_KEYS:
-            postponed.add(self.own, replace(earlier, operations=[*earlier.operations, *self.keys]))
+        postponed.add(self.own, replace(earlier, operations=[*earlier.operations, *self.keys]))
 
     def reunited(self, heads: set[Oid]) -> set[Oid]:
         """Return the heads of a conflict, and unite those whose postponed keys fit by now."""
@@ -67,8 +65,8 @@ class Typing:
             if unseen == typed:  # The head has what came before the keys, and none of them.
                 seen = reader.read(step.child, step.path, as_text=step.is_text)
                 edit = replace(self.edit, seen=seen, operations=step.operations)
-                typing = Typing(reader, edit, cast("list[Splice]", step.operations), own)
-                if _is_only_typing(edit) and (united := typing.united_with(head)):
+                typing = Typing.of(reader, edit, own)
+                if typing and (united := typing.united_with(head)):
                     return self.reunited(heads - {own, head} | {united})
         return heads
 

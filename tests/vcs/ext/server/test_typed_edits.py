@@ -194,6 +194,22 @@ def test_two_groups_of_digits_after_blanks_make_no_other_amount(
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("pointer", ["", "/text"])
+def test_a_conflict_about_two_new_numbers_ends_with_a_word(api: httpx.Client, pointer: str) -> None:
+    url = (
+        create(api, "m.json", {"text": "the boat"}) if pointer else create(api, "m.md", "the boat")
+    )
+    ann, bob = Page(api, url, 4, pointer), Page(api, url, 4, pointer)
+    for page, keys in (ann, "3"), (bob, "1"), (bob, "2"), (ann, " m "):
+        page.type(keys)
+    assert result(api, url) == "conflict"
+    bob.type(" year")
+    bob.type(" old ")
+    united = "the 12 year old 3 m boat"
+    assert result(api, url) == ({"text": united} if pointer else united)
+
+
+@pytest.mark.slow
 def test_a_number_elsewhere_keeps_no_passing_conflict_open(api: httpx.Client) -> None:
     url = create(api, "m.md", "Room 12: hex")
     ann, bob = Page(api, url, 12), Page(api, url, 12)
