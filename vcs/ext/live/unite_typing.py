@@ -76,7 +76,7 @@ def unite_typing(*, base: str, ours: list[Splice], theirs: list[Splice]) -> Cros
     apart = _crossed([*ours, Key(*between)], theirs) if separator else None
     # A new separator is no border yet, or two bare amounts would pass as `200 150`.
     to_ours = [Splice(*between), *apart.theirs] if apart else crossed.theirs
-    their_text, merged = _with_borders(base, theirs), _with_borders(our_text, to_ours)
+    their_text, merged = _after(base, theirs), _after(our_text, to_ours)
     if not keeps_numbers(base=base, ours=our_text, theirs=their_text, merged=merged):
         return None
     if apart:
@@ -130,7 +130,7 @@ def _in_order(first: Splice, second: Splice) -> tuple[Splice, Splice]:
     return first, moved
 
 
-def _with_borders(text: str, splices: Sequence[Splice]) -> str:
+def _after(text: str, splices: Sequence[Splice]) -> str:
     """Apply splices, and break the line where a blank is the border between two people's texts."""
     cells = ["", *text]  # Each cell is a character, and has a NUL if a border follows it.
     for each in splices:
@@ -141,12 +141,6 @@ def _with_borders(text: str, splices: Sequence[Splice]) -> str:
         elif isinstance(each, _Start):
             cells[each.at] += "\0"
     return re.sub(r"\0+ | \0+", "\n", "".join(cells)).replace("\0", "")
-
-
-def _after(text: str, splices: Sequence[Splice]) -> str:
-    for each in splices:
-        text = text[: each.at] + each.value + text[each.at + each.remove :]
-    return text
 
 
 def _caret_after(splice: Splice) -> int:
