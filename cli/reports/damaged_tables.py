@@ -2,13 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+from typing import TYPE_CHECKING
+
 from pyvcs.cli.format.table_changes import shown_cell
 from pyvcs.cli.format.text import counted
 from pyvcs.cli.output import info
 from pyvcs.objects.oid import Oid
 from pyvcs.paths.path_text import path_argument, path_text
 from pyvcs.queries.spelling import damage_in, tables_of_commit
+from pyvcs.queries.worktree_diff import diff_worktree
 from pyvcs.replica import Replica
+
+if TYPE_CHECKING:
+    from pyvcs.merge.values.violations import Violation
 
 MAX_CHECKED_TABLES = 20
 """How many tables of a commit are searched for damage. Only a program changes more at once."""
@@ -30,3 +37,19 @@ def print_damaged_tables(replica: Replica, oid: Oid) -> None:
                 f" {shown_cell(after, before)}; to undo that and keep your edits, run"
                 f" `pyvcs revert {oid.short()} --spelling -- {path_argument(path)}`"
             )
+
+
+def repair_for(replica: Replica, violations: Iterable[Violation]) -> str:
+    """Return a hint if the files that break a rule, or their targets, have respelled cells."""
+    files_and_rules = {text for each in violations for text in (each.path, each.rule)}
+    damaged = [
+        path_argument(file.path)
+        for file in diff_worktree(replica, replica.refs.index)
+        if any(path_text(file.path) in text for text in files_and_rules)
+        and (found := damage_in([file]))
+        and found.cells
+    ]
+    if not damaged:
+        return ""
+    command = " ".join(["pyvcs restore --spelling --", *damaged])
+    return f"if a spreadsheet has reformatted these values, `{command}` undoes only that"

@@ -206,8 +206,9 @@ def test_a_push_keeps_the_bad_merge_here_too(ann: Terminal) -> None:
 
 def test_a_violation_that_the_remote_has_stops_no_sync(ann: Terminal) -> None:
     bob = ann.at(ann.folder.parent / "bob")
-    ann.commit("notes", {"notes": "more\n"})
-    typed("remote set-url origin ../ann; sync --pull", bob)
+    ann.commit("no blue", {"teams.csv": "id\nred\n"})
+    bob.commit("notes", {"notes": "With new work, the merge is Bob's own, and stays.\n"})
+    assert "nothing was sent" in typed("remote set-url origin ../ann; sync", bob)
     ann.write("teams.csv", "id\nblue\n")
     ann.run("commit", "--no-verify", "-am", "no red")
     assert "'red'" in bob.run("sync").err
@@ -223,6 +224,25 @@ def test_status_names_what_nobody_has_refused_until_it_is_repaired(ann: Terminal
     ann.run("merge")
     ann.commit("repair", {"teams.csv": "id\nred\npink\nblue\n"})
     assert "blue" not in ann.run("status").out
+
+
+def test_the_refusal_of_a_staged_violation_says_to_stage_the_correction(ann: Terminal) -> None:
+    ann.write("teams.csv", "id\nblue\n")
+    assert "`pyvcs add`" in typed("add .; commit -m fewer", ann)
+    assert "`pyvcs add`" not in typed("commit -am fewer", ann)
+
+
+@pytest.mark.parametrize("damaged", ["teams.csv", "members.csv", "other.csv"])
+def test_the_refusal_of_lost_zeros_shows_their_repair(ann: Terminal, damaged: str) -> None:
+    table = "id,team\n007,007\n008,008\n"
+    tables = dict.fromkeys(["teams.csv", "members.csv", "other.csv"], table)
+    ann.commit("tables", {**tables, ".pyvcs.toml": RULES.replace(".json", ".csv")})
+    ann.write("members.csv", table + "009,009\n")
+    ann.write(damaged, table.replace("00", ""))
+    hint = f"`pyvcs restore --spelling -- {damaged}`"
+    assert (hint in typed("commit -am zeros", ann)) == (damaged != "other.csv")
+    ann.run("restore", "--spelling", "--", damaged)
+    assert ann.read(damaged) == table
 
 
 def test_check_lists_all_or_the_new_violations(ann: Terminal) -> None:
