@@ -22,7 +22,7 @@ from pyvcs.errors import (
 )
 from pyvcs.ext.live.document_version import DocumentReader
 from pyvcs.ext.server.browse import conflicts
-from pyvcs.ext.server.browse.files import restore
+from pyvcs.ext.server.browse.restore import restore
 from pyvcs.ext.server.documents import Documents
 from pyvcs.ext.server.edit_together import EditRequest, edit_together
 from pyvcs.sync.peer.push_rules import Rights
