@@ -244,7 +244,9 @@ def _deleted_file(replica: Replica, source: Oid, path: bytes, *, revives: bool) 
         )
     commit = last_commit_with(replica, [source], path)
     if commit is None:
-        raise unknown_path(path)
+        error = unknown_path(path)
+        error.set_hint("`pyvcs log --oneline --diff-filter=D --name-only` lists deleted files")
+        raise error
     hint = f"`pyvcs restore --source {commit.short()} -- {path_argument(path)}` brings it back"
     name = name_in(store, replica.history, path, source=commit, target=source) or path
     if find_entry(replica, source, name):
