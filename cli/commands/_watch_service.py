@@ -149,8 +149,3 @@ def _warn_of_unsent_work(replica: Replica, arguments: Sequence[str]) -> None:
     if state.skipped:
         paths = some_paths(sorted(state.skipped))
         info(f"warning: the watcher has held back {paths}; `pyvcs status` says why")
-
-
-def has_lost_service(replica: Replica) -> bool:
-    """Return whether the repository was moved, and its service still watches the former path."""
-    return service_before_move(replica) is not None

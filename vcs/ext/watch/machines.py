@@ -17,6 +17,7 @@ from pyvcs.errors import ConnectionLost, NotARepository, PyvcsError, Refused
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.remotes.settings import find_remote
 from pyvcs.operations.remotes.tracking import has_unsent_commits
+from pyvcs.paths.tree_paths import shell_word
 from pyvcs.replica import Replica
 from pyvcs.state.remote import Remote, Ssh, parse_remote
 from pyvcs.state.remote_state import RemoteState
@@ -123,7 +124,7 @@ def _check_one_history(replica: Replica, found: list[Ssh], options: ConnectOptio
 
 
 def add_machines(replica: Replica, machines: Sequence[Ssh], notes: list[str]) -> None:
-    """Make the other `machines` peers."""
+    """Make the other `machines` peers, and point out those that a mistyped list may have left."""
     peers, known = PeerStore(replica.backend), peer_addresses(replica)
     for each in machines:
         if is_this_folder(replica, each) or each.address in known:
@@ -133,6 +134,13 @@ def add_machines(replica: Replica, machines: Sequence[Ssh], notes: list[str]) ->
         else:
             add_peer(replica, each.address)
             notes.append(f"Added the peer {each}")
+    listed = {each.address for each in machines}
+    notes += (
+        f"{address} is still a peer, but was never reached; if it is mistyped,"
+        f" run `pyvcs peers remove {shell_word(address)}`"
+        for address, record in peers.records().items()
+        if address in known and address not in listed and record.seen_ms is None
+    )
 
 
 def was_reached(replica: Replica, address: str) -> bool:

@@ -139,6 +139,30 @@ def test_status_says_when_a_laptop_has_last_called_and_what_it_lacks(tmp_path: P
     assert re.search(f"{last_call}$", desktop.run("status").out)
 
 
+def test_a_folder_that_was_refused_is_not_shown_as_a_machine(tmp_path: Path) -> None:
+    desktop, laptop = machine(tmp_path, "desktop"), machine(tmp_path, "laptop")
+    once(desktop, "desktop:notes", "attic:notes")
+    assert "syncs with none of these machines" in once(laptop, *LIST[:2])
+    assert "Last contact" not in desktop.run("status").out
+
+
+def test_a_corrected_list_says_how_to_remove_the_mistyped_address(tmp_path: Path) -> None:
+    laptop = machine(tmp_path, "laptop")
+    assert "peers remove" not in once(laptop, "laptop:notes", "nsa:notes")
+    assert "`pyvcs peers remove nsa:notes`" in once(laptop, *LIST)
+    laptop.run("peers", "remove", "nsa:notes")
+    assert "peers remove" not in once(laptop, *LIST)
+
+
+def test_status_says_how_to_start_the_service_if_there_is_one(tmp_path: Path) -> None:
+    laptop = machine(tmp_path, "laptop")
+    once(laptop, *LIST)
+    assert "`pyvcs watch` starts it" in laptop.run("status").out
+    name = Service(os.path.realpath(laptop.folder)).name
+    laptop.write(f"../.config/systemd/user/{name}", "")
+    assert f"`systemctl --user restart {name}` starts it" in laptop.run("status").out
+
+
 def uninstall(here: Terminal) -> str:
     """Remove a service of the folder, with a stand-in for systemd, and return the warnings."""
     home = here.folder.parent
