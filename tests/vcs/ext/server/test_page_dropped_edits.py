@@ -29,7 +29,7 @@ def renumbered(folder: Path, command: str) -> Terminal:
 def insist(page: Any, ada: Terminal, button: Any, *, advice: str) -> None:
     before = files_in(ada.folder)
     button.click()
-    refusal = page.locator(".said.refused:not(:empty)")
+    refusal = page.locator(".said.refused:not(:empty):visible")
     expect(refusal).to_contain_text("would drop the other side's unrelated edits: ")
     expect(refusal).to_contain_text(advice)
     expect(refusal).not_to_contain_text("force")
