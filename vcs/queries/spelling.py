@@ -27,7 +27,8 @@ def tables_of_commit(replica: Replica, commit: Oid) -> list[list[FileDiff]]:
     return list(filter(None, tables))
 
 
-def _respellings(versions: Sequence[FileDiff], damaged: Respellings | None = None) -> Respellings:
+def respelled_in(versions: Sequence[FileDiff], damaged: Respellings | None = None) -> Respellings:
+    """Return the respelled cells of a table, after comparing all of its rows."""
     parents, file = [each.old() for each in versions], versions[0]
     return Respellings(parents, file.new(), file.declared_key(), damaged)
 
@@ -36,7 +37,7 @@ def damage_in(versions: Sequence[FileDiff]) -> Respellings | None:
     """Return the respelled cells of a table, or quickly None if a file shows no damage."""
     tables = filter(FileDiff.is_edited_table, versions)
     is_suspect = any(may_be_damaged(f.old(), f.new(), f.declared_key()) for f in tables)
-    return _respellings(versions) if is_suspect else None
+    return respelled_in(versions) if is_suspect else None
 
 
 def respelled_addresses(file: FileDiff) -> set[tuple[int, int]]:
@@ -49,7 +50,7 @@ def respelled_addresses(file: FileDiff) -> set[tuple[int, int]]:
 
 def spelling_to_undo(versions: Sequence[FileDiff]) -> Respellings | None:
     """Return the respelled cells of a table, or None if it has kept both those and its format."""
-    found = _respellings(versions)
+    found = respelled_in(versions)
     with suppress(CannotWrite):
         if not found.cells and Repair(found).content == versions[0].new():
             return None
@@ -63,7 +64,7 @@ def repaired(
 
     With `damaged`, an earlier version, only its damage is repaired.
     """
-    path, found = path_text(versions[0].path), _respellings(versions, damaged)
+    path, found = path_text(versions[0].path), respelled_in(versions, damaged)
     try:
         repair = Repair(found)
     except CannotWrite as error:

@@ -31,3 +31,17 @@ def test_only_lost_leading_zeros_wait(tmp_path: Path, command: str, wanted: str)
     ann.run(*command.split())
     ann.run("watch", "--once", "--every", "0.01")
     assert ann.run("show", "HEAD:t.csv").out == wanted.replace("89073", "89074")
+
+
+@pytest.mark.slow
+def test_zeros_far_down_in_a_rewritten_table_wait(tmp_path: Path) -> None:
+    rows = [f"r{n},{12_500 - n:05}\n" for n in range(3_000)]
+    table = "id,zip\n" + "".join(rows)
+    ann = Terminal.init(tmp_path / "ann")
+    ann.commit("first", {"t.csv": table})
+    ann.run("init", "--bare", "../hub")
+    ann.run("remote", "add", "origin", "../hub")
+    ann.write("t.csv", table.replace(",0", ",").replace(",", ";"))
+    done = ann.run("watch", "--once", "--every", "0.01", check=False)
+    assert ann.run("show", "HEAD:t.csv").out == table
+    assert "lost its leading zeros" in done.err
