@@ -35,7 +35,7 @@ def rules(*, top: str = "", file: str = "", place: str = "") -> bytes:
         (rules(top="builtin.helm = false"), "key 'helm'"),
         (rules(file="encoding = 'latin-1'"), "key 'encoding'"),
         (rules(file="driver = 'xml'"), "driver 'xml'"),
-        (rules(place="unique = true"), "key 'unique'"),
+        (rules(place="frozen = true"), "key 'frozen'"),
         (rules(place="order = 'shuffled'"), "order 'shuffled'"),
         (rules(place="merge = 'mean'"), "merge 'mean'"),
         (rules(place="[[file.place]]\npointers = ['/a']\nwhole = true"), "key 'pointers'"),
@@ -55,7 +55,7 @@ def test_only_the_unknown_key_is_skipped(content: bytes, skipped: str) -> None:
 def history_in_git(folder: Path) -> GitHistory:
     """Return two branches that each append to a strict list. git commits any rules file."""
     git = GitHistory(folder)
-    git.commit({".pyvcs.toml": rules(place="unique = true"), "wall.json": b'["log"]\n'})
+    git.commit({".pyvcs.toml": rules(place="frozen = true"), "wall.json": b'["log"]\n'})
     git.git("switch", "-qc", "topic")
     git.commit({"wall.json": b'["log", "allow"]\n'})
     git.git("switch", "-q", "-")
@@ -77,11 +77,11 @@ def test_a_merge_stays_strict_and_warns_once(way: str, tmp_path: Path) -> None:
         ann.run("clone", ann.folder.as_uri(), "../work")
         done = ann.at(tmp_path / "work").run(way, "origin/topic", check=False)
     assert done.code == 1
-    assert (done.out + done.err).count("merges skip the unknown key 'unique'") == 1
+    assert (done.out + done.err).count("merges skip the unknown key 'frozen'") == 1
 
 
 def test_a_commit_refuses_an_unknown_key(tmp_path: Path) -> None:
     ann = Terminal.init(tmp_path / "ann")
-    done = ann.commit("rules", {".pyvcs.toml": rules(place="unique = true")}, check=False)
+    done = ann.commit("rules", {".pyvcs.toml": rules(place="frozen = true")}, check=False)
     assert done.code != 0
-    assert "unknown key 'unique'" in done.err
+    assert "unknown key 'frozen'" in done.err
