@@ -149,3 +149,14 @@ def _warn_of_unsent_work(replica: Replica, arguments: Sequence[str]) -> None:
     if state.skipped:
         paths = some_paths(sorted(state.skipped))
         info(f"warning: the watcher has held back {paths}; `pyvcs status` says why")
+
+
+def has_lost_service(replica: Replica) -> bool:
+    """Return whether the repository was moved, and its service still watches the former path."""
+    return service_before_move(replica) is not None
+
+
+def restart_command(replica: Replica) -> str | None:
+    """Return the command that starts the service of the repository, or None if it has none."""
+    service = service_of(replica)
+    return f"systemctl --user restart {service.name}" if service.is_installed else None
