@@ -21,7 +21,7 @@ NUMBER, MISREAD, ROUNDED, LETTERS = ("number",), ("misread",), ("rounded",), ("l
 
 _MISSING_FOR_PANDAS = frozenset(bytes.split(b"NA N/A n/a #N/A <NA> NULL null None NaN nan"))
 _TRUTH_VALUES = (b"True", b"False"), (b"TRUE", b"FALSE"), (b"WAHR", b"FALSCH"), (b"VRAI", b"FAUX")
-_IS_TRUE = {word.lower(): word == pair[0] for pair in _TRUTH_VALUES for word in pair}
+_IS_TRUE = {bytes.lower(word): word == pair[0] for pair in _TRUTH_VALUES for word in pair}
 _NUMBER = re.compile(rb" *(\$?)([+-]?[\d.,]{0,26}\d(?:[eE][+-]?\d{1,3})?)(?: |\xc2\xa0)?(%?) *")
 _THOUSANDS = re.compile(rb"[+-]?[1-9]\d{0,2}(?:,\d{3})+(?:\.\d+)?")
 _MONTHS = bytes.split(b"jan feb mar apr may jun jul aug sep oct nov dec")

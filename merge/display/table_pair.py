@@ -184,7 +184,7 @@ class _RowPairing:
 
     def _has_same_key(self, o: int, n: int) -> bool:
         """A rounded barcode fits many rows, so it doesn't count. Nor does an empty key."""
-        cells = [(self._old[o][c].strip(), self._new[n][c].strip()) for c in self._key]
+        cells = [(bytes.strip(self._old[o][c]), bytes.strip(self._new[n][c])) for c in self._key]
         are_same = (a == b or {*respellings(a, b)} - {ROUNDED, LETTERS} for a, b in cells)
         return any(new for _, new in cells) and all(are_same)
 
