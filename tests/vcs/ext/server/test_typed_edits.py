@@ -204,6 +204,7 @@ def test_a_conflict_about_two_new_numbers_ends_with_a_word(api: httpx.Client, po
         page.type(keys)
     assert result(api, url) == "conflict"
     bob.type(" year")
+    assert result(api, url) != "conflict"
     bob.type(" old ")
     united = "the 12 year old 3 m boat"
     assert result(api, url) == ({"text": united} if pointer else united)
