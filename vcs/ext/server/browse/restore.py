@@ -22,6 +22,7 @@ from pyvcs.refs.names import HEADS
 from pyvcs.refs.operation_log import command_text
 from pyvcs.replica import Replica
 from pyvcs.transaction import transaction
+from pyvcs.worktree.ignore_rules import committed_ignore
 from pyvcs.worktree.repeated_folders import listed_files
 
 
@@ -74,8 +75,11 @@ def _later_name(replica: Replica, path: bytes, *, source: Oid, tip: Oid) -> byte
 
 
 def _missing_files(replica: Replica, folder: bytes, *, source: Oid, tip: Oid) -> dict[bytes, File]:
+    """Return the files that a folder has lost. What is ignored now was untracked on purpose."""
     files = listed_files(replica.store, entry_in(replica, source, folder).oid, join(folder, b""))
-    return {path: file for path, file in files if _is_gone(replica, tip, path)}
+    gone = {path: file for path, file in files if _is_gone(replica, tip, path)}
+    ignored = committed_ignore(replica.store, tip).ignored_files(gone)
+    return {path: file for path, file in gone.items() if path not in ignored}
 
 
 def restore(documents: Documents, request: Json) -> Json:
