@@ -113,6 +113,43 @@ def test_you_see_and_choose_each_disputed_cell_on_a_phone(
     assert ada.run("status", "--short").out == ""
 
 
+def test_a_last_choice_that_breaks_a_rule_is_resolved_but_not_committed(
+    browser: Any, tmp_path: Path
+) -> None:
+    rules = 'version = 1\n[[file]]\npath = "a.csv"\nplace = [{pointer = "", unique = "mail"}]\n'
+    tables = [{"a.csv": f"id,mail\n1,{mail}\n2,b@x\n"} for mail in ("a@x", "c@x", "d@x")]
+    ada = diverged(tmp_path, [each | {".pyvcs.toml": rules} for each in tables])
+    ada.run("pull", check=False)
+    with owners_page(browser, ada) as page:
+        page.locator("#waiting a").click()
+        type_into(page.locator(".conflict"), mail="b@x")
+        submit(page.locator(".conflict"))
+        said = page.locator(".said")
+        expect(said).to_contain_text("is in your files, but the merge is not committed: ")
+        expect(said).to_contain_text("b@x")
+        expect(said).to_contain_text("correct the data")
+        ada.write("a.csv", "id,mail\n1,e@x\n2,b@x\n")
+        assert ada.type_line(page.locator(".progress code").inner_text()).code == 0
+    assert ada.run("cat", "main:a.csv").out == "id,mail\n1,e@x\n2,b@x\n"
+
+
+def test_a_rename_against_a_deletion_names_both_choices(browser: Any, tmp_path: Path) -> None:
+    ada = diverged(tmp_path, [{"old.txt": "text\n"}, {"ours": ""}, {"theirs": ""}])
+    ben = Terminal(tmp_path / "ben")
+    ben.run("rm", "old.txt")
+    ada.run("mv", "old.txt", "new.txt")
+    for each in ada, ben:
+        each.run("commit", "-m", "Tidy")
+    ada.run("pull", check=False)
+    with owners_page(browser, ada) as page:
+        page.locator("#waiting a").click()
+        buttons = page.locator(".side button")
+        expect(buttons).to_have_text(["Keep the file", "Delete the file"])
+        buttons.last.click()
+        expect(page.locator(".said")).to_contain_text("committed")
+    assert files_in(ada.folder).keys() == {"ours", "theirs"}
+
+
 def test_an_open_form_follows_the_cells_that_you_choose(browser: Any, tmp_path: Path) -> None:
     def table(row: str) -> dict[str, bytes]:
         return {"a.csv": f"sku,name,town,qty\nA1,{row}\nA2,Al,Ayr,1\n".encode("cp1252")}

@@ -24,12 +24,7 @@ from pyvcs.merge.json.value import Json
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.resolve.by_identity import resolve_by_identity
 from pyvcs.operations.resolve.by_suggestion import accept_suggestions
-from pyvcs.operations.resolve.in_worktree import (
-    finish_if_resolved,
-    may_finish,
-    resolve,
-    undecided_conflicts,
-)
+from pyvcs.operations.resolve.in_worktree import may_finish, resolve, undecided_conflicts
 from pyvcs.operations.resolve.on_branch import conflict_among, resolution_does_not_fit
 from pyvcs.replica import Replica
 from pyvcs.worktree.marked_files import has_own_markers, unmark
@@ -90,8 +85,8 @@ def resolve_in_draft(
     pointers: Sequence[str],
     *,
     force: bool,
-) -> Oid | None:
-    """Resolve a conflict in the working tree, and return the commit if that finishes the merge.
+) -> None:
+    """Resolve a conflict in the working tree.
 
     With `pointers`, a side decides only some cells of a row. With `force`, it may drop undisputed
     edits. Raises Usage for an invalid `take`, NotFound if the conflict is gone, and Refused if the
@@ -100,7 +95,7 @@ def resolve_in_draft(
     conflict = conflict_among(undecided_conflicts(replica, draft), fingerprint)
     if key := requested_key(take):
         resolve_by_identity(replica, conflict.path, key=key)
-        return finish_if_resolved(replica, draft)
+        return
     resolve_it = partial(resolve, replica, conflict.path, hunk_id=conflict.hunk.id, force=force)
     if take == "suggestion":
         accept_suggestions(replica, conflict.path, hunk_id=conflict.hunk.id)
@@ -120,4 +115,3 @@ def resolve_in_draft(
         raise Usage(f"this conflict has no resolution {take!r}")
     if conflict in undecided_conflicts(replica, draft):
         raise resolution_does_not_fit(conflict)
-    return finish_if_resolved(replica, draft)
