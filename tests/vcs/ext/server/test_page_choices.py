@@ -234,6 +234,28 @@ def test_an_edited_row_keeps_the_bytes_of_its_other_cells(replica: Replica, visi
     assert {"a.csv": read_file(replica, "main", "a.csv")} == table(b"7", b'"007"', b'"York"')
 
 
+@pytest.mark.parametrize(("encoding", "end"), [("utf-8", "\r\n"), ("cp1252", "")])
+def test_two_new_rows_with_one_id_both_stay_if_you_renumber_one(
+    replica: Replica, visit: Visit, encoding: str, end: str
+) -> None:
+    rules = b'version = 1\n[[file]]\npath = "a.csv"\nplace = [{pointer = "", unique = "id"}]\n'
+
+    def table(*rows: str) -> dict[str, bytes]:
+        text = "\r\n".join(["id,name,fee", "A1,Zoë,1", "B2,Bert,2", "C3,Cleo,3", *rows]) + end
+        return {"a.csv": text.encode(encoding)}
+
+    disagree(replica, table() | {".pyvcs.toml": rules}, table("D4,Dora,5"), table('D4,"Dirk",6'))
+    page = at_conflicts(visit())
+    page.get_by_text("Keep each row, and change an id").click()
+    submit(page)
+    expect(page.locator(".said")).to_contain_text("breaks a rule")
+    page.get_by_role("group", name="Bob", exact=True).get_by_label("id").fill("E5")
+    submit(page)
+    expect(page.locator(".said")).to_contain_text("committed")
+    rows = "D4,Dora,5", 'E5,"Dirk",6'
+    assert {"a.csv": read_file(replica, "main", "a.csv")} in (table(*rows), table(*rows[::-1]))
+
+
 @BEHIND_NGINX_IN_FUZZ
 def test_edited_lines_keep_their_mixed_ends(replica: Replica, visit: Visit) -> None:
     template = b"top\r\nred %d\nblue %d\r\nend\r\n"

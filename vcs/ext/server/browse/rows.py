@@ -63,9 +63,18 @@ def _positions(stored: Sequence[str], present: Sequence[str]) -> list[int | None
     return [position(index, name) for index, name in enumerate(stored)]
 
 
-def written_row(
-    header: Row | None, conflict: OpenConflict, values: Sequence[Json], table: bytes
+def written_rows(
+    header: Row | None, conflict: OpenConflict, rows: Sequence[Json], table: bytes
 ) -> bytes:
+    """Return the lines for some lists of values. Raises Usage."""
+    lines = [_written_row(header, conflict, values, table) for values in rows]
+    # If the table has no last line ending, only its last row may lack one.
+    ending = CRLF if CRLF in table else LF
+    ended = (line + ending if line == without_ending(line) else line for line in lines[:-1])
+    return b"".join((*ended, lines[-1]))
+
+
+def _written_row(header: Row | None, conflict: OpenConflict, values: Json, table: bytes) -> bytes:
     """Return a row with some values. For None, a cell stays. Raises Usage.
 
     A value that a side has keeps its bytes, and a new one the quotes and line ends of its cell.
@@ -74,6 +83,8 @@ def written_row(
     sides = [side for side in hunk.contents if without_ending(side)]
     if header is None or not sides:
         raise Usage("this conflict is not about a row", hint="send a `text`")
+    if not isinstance(values, list):
+        raise Usage("a row must be a list")
     if len(values) != len(header.cells) or not all(isinstance(v, str | None) for v in values):
         raise Usage(f"a row needs {len(header.cells)} strings")
     dialect = dialect_of([header.content + sides[0]])

@@ -9,7 +9,7 @@ from pyvcs.conflicts.plan_resolutions import conflict_file_of
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.conflicts.undisputed_words import OwnValue
 from pyvcs.errors import InvalidDocument, Usage
-from pyvcs.ext.server.browse.rows import written_row
+from pyvcs.ext.server.browse.rows import written_rows
 from pyvcs.ext.server.browse.tables import Row, header_of, rows_below
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
@@ -45,7 +45,7 @@ def table_header(file: ConflictFile, conflict: OpenConflict) -> Row | None:
 
 
 def typed_content(files: PlannedFiles, conflict: OpenConflict, take: dict[str, Json]) -> bytes:
-    """Return the JSON or the lines for the `text` or `row` of a request. Raises Usage.
+    """Return the JSON or the lines for the `text`, `row` or `rows` of a request. Raises Usage.
 
     Lines get the line endings of the file, unless the text is `exact`.
     """
@@ -53,9 +53,11 @@ def typed_content(files: PlannedFiles, conflict: OpenConflict, take: dict[str, J
     header = table_header(file, conflict)
     try:
         match take:
-            case {"row": list(values)}:
+            case {"row": values}:
+                return typed_content(files, conflict, {"rows": [values]})
+            case {"rows": [_, *_] as rows}:
                 table = b"".join((file.text_with({}), conflict.hunk.base, *conflict.hunk.contents))
-                content, is_exact = written_row(header, conflict, values, table), True
+                content, is_exact = written_rows(header, conflict, rows, table), True
             case {"text": str(text)} if accepts_text(file, conflict):
                 content, is_exact = text.encode(), take.get("exact") is True
             case {"text": str()}:

@@ -17,7 +17,7 @@ export function typedForm(conflict, send) {
     refusal,
     element('button', {className: 'primary'}, 'Resolve with this'),
   );
-  const first = form.elements[0];
+  const first = form.querySelector('input, textarea');
   form.oninput = () => {
     refusal.textContent = '';
     first.ariaInvalid = null;
@@ -39,11 +39,12 @@ export function typedForm(conflict, send) {
 export const formName = conflict => editorFor(conflict).name;
 
 // An editor has a `name`, `fields` that start with a side, and a function to `read` them.
-function editorFor({pointer, sides, base, current, columns, row_columns: order}) {
+function editorFor({pointer, sides, base, current, cause, columns, row_columns: order}) {
   if (pointer !== null) {
     const versions = [current ?? {}, ...sides].filter(side => 'value' in side);
     return valueEditor(versions.map(side => side.value));
   }
+  if (order && cause === 'same-id') return newRowsEditor(columns, order, sides);
   const first = sides.find(side => side.text) ?? sides[0];
   if (order && isOneRow(first)) return rowEditor(columns, order, sides.filter(isOneRow), base);
   const {label, read} = field('The lines as they should be', first.text, 'textarea');
@@ -85,6 +86,24 @@ function rowEditor(columns, order, sides, base) {
     cells: order.map(n => fields[n]),
     fields: fields.filter((_, n) => order.includes(n)).map(({label}) => label),
     read: () => ({row: order.map(n => (n === null ? null : fields[n].read()))}),
+  };
+}
+
+// Rows that only share their id may be different records, so the form keeps all of them.
+function newRowsEditor(columns, order, sides) {
+  const editors = sides.map(side => rowEditor(columns, order, [side], side));
+  const group = ({fields}, n) =>
+    element(
+      'fieldset',
+      {className: 'fields'},
+      element('legend', {}, sides[n].authors[0]?.name ?? `Row ${n + 1}`),
+      ...fields,
+    );
+  return {
+    name: 'Keep each row, and change an id',
+    cells: editors.flatMap(({cells}) => cells),
+    fields: editors.map(group),
+    read: () => ({rows: editors.map(({read}) => read().row)}),
   };
 }
 

@@ -36,6 +36,8 @@ export function forgetForm(branch, conflict, pointer) {
   else entries.delete(key);
 }
 
+const asText = ({text, row, rows = [row]}) => text ?? rows.map(row => row.join('\t')).join('\n');
+
 // Return elements with your texts whose forms are not in `list`, so that you can copy them.
 export const textsWithoutForm = list =>
   [...entries]
@@ -54,7 +56,7 @@ export const textsWithoutForm = list =>
           `You typed this for a conflict in ${path} that has changed or isn't listed here. ` +
             'It is not saved.',
         ),
-        element('pre', {}, read().text ?? read().row.join('\t')),
+        element('pre', {}, asText(read())),
         button('Discard', discard),
       );
       return section;
