@@ -14,6 +14,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File
 from pyvcs.objects.tree import check_path
 from pyvcs.operations.rm import without_local_deletions
+from pyvcs.operations.steps.recording import ignored_additions
 from pyvcs.paths.path_text import in_quotes
 from pyvcs.paths.tree_paths import folder_of, folders_above, is_within, path_prefixes, with_folders
 from pyvcs.queries.worktree_scan import WorktreeScan
@@ -24,6 +25,7 @@ from pyvcs.replica import Replica
 from pyvcs.state.moved_paths import record_moves
 from pyvcs.transaction import transaction
 from pyvcs.worktree.held_files import base_file
+from pyvcs.worktree.skip_record import record_forced
 from pyvcs.worktree.unwanted_files import becomes_secret
 from pyvcs.worktree.update.plan_update import UpdatePlan, check_spellings
 from pyvcs.worktree.update.replace_files import Replacement
@@ -71,8 +73,21 @@ def move(
             refs = with_staged(replica.store, refs, answered)
         command = command_text("mv", (*selected, target))
         record_moves(replica.backend, tx.refs.operation + 1, command, moves)
+        _keep_tracking(replica, scan, dict(moves))
         tx.commit(refs, command, update.carrying(worktree, moves))
     return moves
+
+
+def _keep_tracking(replica: Replica, scan: WorktreeScan, moves: Mapping[bytes, bytes]) -> None:
+    """Let commits take a file under an ignored name, if it was committed or forced before."""
+    moved = {_new_path(path, moves): path for path in scan.committed(*moves)}
+    forced, head = scan.skips.record.notes.forced, replica.refs.position.commit
+    if tracked := {
+        path
+        for path in ignored_additions(replica, moved)
+        if moved[path] in forced or base_file(replica.store, head, {}, moved[path])
+    }:
+        record_forced(replica.backend, tracked)
 
 
 def _new_path(path: bytes, moves: Mapping[bytes, bytes]) -> bytes:

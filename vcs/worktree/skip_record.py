@@ -118,7 +118,7 @@ RECORD = _RecordFile(
 
 
 def record_forced(backend: Backend, paths: set[bytes]) -> None:
-    """Record that `add --force` has staged these ignored files."""
+    """Record that `add --force` or `mv` has staged these ignored files."""
     forced = Notes(forced=paths)
     RECORD.update(backend, lambda record: record._replace(notes=record.notes.combined(or_, forced)))
 
