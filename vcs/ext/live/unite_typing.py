@@ -27,8 +27,8 @@ from pyvcs.merge.text.merge_words import keeps_numbers
 _EMPTY_LINE = re.compile(r"(\r?\n)(?=[\r\n]|\Z)")
 """The line break before an empty line."""
 
-_TOUCHING_DIGITS = re.compile(r"(?:(?<=[0-9])|(?<=[0-9][-:/,.]))[-:/,.]?[0-9]")
-"""A position between two digits, which may also have a point or the like between them."""
+_INSIDE_NUMBER = re.compile(r"(?:(?<=[0-9A-Za-z])|(?<=[0-9A-Za-z][-:/,.]))[-:/,.]?[0-9]")
+"""A position before a digit that would continue a number or an id, as in `1,200` or `B7`."""
 
 
 class Key(Splice):
@@ -70,7 +70,7 @@ def unite_typing(*, base: str, ours: list[Splice], theirs: list[Splice]) -> Cros
     meets_our_word = _is_before_word(our_text, ours[-1])
     meets_their_word = _is_before_word(merged, last) and not meets_our_word
     separator = _separator_at(base, ours[0].at) if meets_their_word else ""
-    if isinstance(last, _End) and _TOUCHING_DIGITS.match(merged, _caret_after(last)):
+    if isinstance(last, _End) and _INSIDE_NUMBER.match(merged, _caret_after(last)):
         separator = separator or " "
     between = ours[-1].path, _caret_after(ours[-1]), 0, separator
     apart = _crossed([*ours, Key(*between)], theirs) if separator else None

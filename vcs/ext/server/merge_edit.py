@@ -79,7 +79,7 @@ class _EditMerge:
         if tip == self.edit.seen.commit:
             return self.own
         if self.typing:
-            self.typing.postpone()
+            self.typing.postpone(is_first=not has_missed_a_conflict)
         if has_missed_a_conflict:
             return self._merged_into_sides(tip)
         if not self._strings:

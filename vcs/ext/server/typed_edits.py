@@ -46,10 +46,14 @@ class Typing:
         keys = _recent_keys([each for each in edit.operations if isinstance(each, Splice)])
         return cls(reader, edit, keys, own) if keys and _is_only_typing(edit) else None
 
-    def postpone(self) -> None:
-        """Remember keys that got a conflict. `3` and `2` are no amount once `3 sails` is typed."""
+    def postpone(self, *, is_first: bool) -> None:
+        """Remember keys that got a conflict. `3` and `2` are no amount once `3 sails` is typed.
+
+        `is_first` means that no earlier keys still wait. They may have, until `1,` and `2` fitted
+        together as `1, 2`. Then only the rest of `1,200` is left to unite.
+        """
         seen, postponed = self.edit.seen, self.reader.steps.postponed
-        earlier = postponed.after(seen.commit)
+        earlier = None if is_first else postponed.after(seen.commit)
         if not earlier or earlier.operations_on(seen.path, is_text=seen.is_text) is None:
             earlier = Step(seen.commit, seen.path, seen.is_text)
         postponed.add(self.own, replace(earlier, operations=[*earlier.operations, *self.keys]))

@@ -211,6 +211,25 @@ def test_a_conflict_about_two_new_numbers_ends_with_a_word(api: httpx.Client, po
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("pointer", ["", "/text"])
+@pytest.mark.parametrize(("begun", "rest"), [("1,", "200"), ("6:", "30"), ("2026-", "03-04")])
+def test_a_number_goes_on_after_its_start_was_merged(
+    api: httpx.Client, pointer: str, begun: str, rest: str
+) -> None:
+    """On the way, `1,` and `7` look like two finished numbers."""
+    start = "Go on."
+    url = create(api, "m.json", {"text": start}) if pointer else create(api, "m.md", start)
+    ann, bob = Page(api, url, 6, pointer), Page(api, url, 6, pointer)
+    ann.type(" 7")
+    for page, keys in (bob, f" {begun[:-1]}"), (bob, begun[-1]), (ann, "5"), (bob, rest):
+        page.type(keys)
+    bob.type(" due")
+    ann.type(" hats")
+    united = f"Go on. {begun}{rest} due 75 hats"
+    assert result(api, url) == ({"text": united} if pointer else united)
+
+
+@pytest.mark.slow
 def test_a_number_elsewhere_keeps_no_passing_conflict_open(api: httpx.Client) -> None:
     url = create(api, "m.md", "Room 12: hex")
     ann, bob = Page(api, url, 12), Page(api, url, 12)
@@ -263,6 +282,7 @@ def test_a_conflict_about_a_number_names_its_authors_and_can_be_resolved(api: ht
         ("is 500", (3, "or 1 "), (3, "or 2 "), "conflict"),
         ("a boat", (2, "45 m "), (2, "no. 1"), "a no. 1 45 m boat"),
         ("a boat", (2, "45 m "), (2, "no. 1 "), "a no. 1 45 m boat"),
+        ("a boat", (2, "7 m "), (2, "B"), "a B 7 m boat"),
         ("", (0, "tea"), (0, "rice"), "rice tea"),
         ("- a\n", (4, "- tea"), (4, "- rice"), "- a\n- rice\n- tea"),
         ("Go.", (3, " On"), (3, "\n"), "Go. On\n"),
