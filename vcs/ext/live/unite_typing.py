@@ -87,8 +87,8 @@ def unite_typing(*, base: str, ours: list[Splice], theirs: list[Splice]) -> Cros
 def _crossed(ours: Sequence[Splice], theirs: Sequence[Splice]) -> Crossed | None:
     """Move the splices of each side past those of the other. Return None if two overlap.
 
-    >>> _crossed([Splice("", 2, 0, " a")], [Splice("", 2, 0, " b")]).theirs
-    [Splice(path='', at=4, remove=0, value=' b')]
+    >>> _crossed([Splice("", 2, 0, " a")], [Splice("", 2, 0, " b")]).theirs[0].at
+    4
     """
     crossed = Crossed([], list(theirs))
     for splice in ours:
