@@ -5,7 +5,9 @@ Idea.        An editor may still show a file as it was before a sync. So each up
              (merge/file/stale_save.py). A person has to confirm a stale save, while a watcher keeps
              what has arrived in a conflict.
 Invariant.   An arrival counts until a commit changes its file other than by appending to it, or
-             until pyvcs is told to undo it.
+             until pyvcs is told to undo it. It is recorded before the refs change.
+Not handled. A file that you have both appended to and renamed, in commits after its arrival. An
+             uncommitted rename, if the save is no longer similar to the committed file.
 
 The record is the file `unread`, a cache. It has a text for each `Arrival`, with the ids of blobs.
 """
@@ -24,7 +26,7 @@ from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.merge.file.stale_save import nearest_version, old_copy_of, undoes_a_line
 from pyvcs.merge.file_format import MAX_MERGE_BYTES
 from pyvcs.objects.kind import Mode
-from pyvcs.objects.oid import Oid
+from pyvcs.objects.oid import OID_BYTES, Oid
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import File
 from pyvcs.refs.operation_log import FileChanges
@@ -40,6 +42,9 @@ MAX_FILES = 10_000
 
 MAX_OLD_VERSIONS = 20
 """Of a longer run of updates, it keeps the first version and the last ones."""
+
+_DELETED = Oid(bytes(OID_BYTES))
+"""The version of a file that an update has deleted. It may come back while it is still open."""
 
 type Save = WorktreeEntry | File | bytes | None
 """A file of a commit: on disk, in the store or in memory. None is a deletion."""
@@ -124,10 +129,9 @@ class Arrivals:
         self, path: bytes, save: Save, is_unread: Callable[[bytes, str], bool]
     ) -> Overwritten | None:
         head = self._oid_in(self._refs, path)
-        name = self._recorded_name(path)
-        if head is None or name not in self._record:
+        if head is None:
             return None
-        arrivals = self._current(name, head)
+        name, arrivals = self._find(path, head)
         is_merge = isinstance(save, File) and [it.version for it in arrivals[1:]] == [save.oid]
         for arrival, later in zip_longest(arrivals, arrivals[1:]):
             # HEAD stands for several arrivals, or for one and what was appended to it. It is only
@@ -177,28 +181,44 @@ class Arrivals:
         """Record what an update to `new` has `changed`. The `edited` files weren't committed."""
         changed = {**edited, **changed}  # After a conflict, an edited file may be the same.
         has_watcher = is_watched(self._store.backend)  # Only a watcher can guard a new file.
-        rows: _Record = {}
+        old_names = self._committed_names(self._refs, {p: it[0] for p, it in edited.items()})
+        new_names = self._committed_names(new, {p: it[1] for p, it in edited.items()})
+        sources = set(renames.values())
+        rows: dict[bytes, list[Arrival]] = {}
         for path, (_, after) in changed.items():
-            if not (after and after.mode.is_file) or parse_conflict_name(path):
+            if (path in sources and not after) or parse_conflict_name(path):
                 continue
             source = renames.get(path, path)
-            before, _ = changed[source]
-            old = before.oid if before and before.mode.is_file else None
-            head = self._oid_in(self._refs, source) if source in edited else old
-            earlier = self._current(source, head) if head and old else []
-            if not earlier and (old == after.oid or not (old or has_watcher)):
+            old, version = _oid_of(changed[source][0]), _oid_of(after)
+            old_name, new_name = old_names.get(source, source), new_names.get(path, path)
+            head = self._oid_in(self._refs, old_name) if source in edited else old
+            earlier = self._find(old_name, head)[1] if head and old else []
+            if not earlier and (old == version or not (old or has_watcher or self._of(path))):
                 continue
-            olds = [old] if old else []
-            if earlier and old in (head, earlier[-1].version):
-                olds = [*earlier.pop().olds, *olds]
+            olds = [old] if old else [oid for gone in self._of(path)[-1:] for oid in gone.olds]
+            if old and earlier and (old == head or self._extends(old, earlier[-1])):
+                olds = [*earlier.pop().olds, old]
                 del olds[1 : 1 - MAX_OLD_VERSIONS]
-            committed = self._oid_in(new, path) if source in edited else None
-            last = Arrival(after.oid, committed or after.oid, olds)
-            arrivals = *earlier[-MAX_OLD_VERSIONS:], last
-            rows[path] = [
-                " ".join(map(str, (it.version, it.committed, *it.olds))) for it in arrivals
-            ]
+            version = version or _DELETED
+            committed = self._oid_in(new, new_name) if source in edited else None
+            last = Arrival(version, committed or version, olds)
+            rows[path] = [*earlier[-MAX_OLD_VERSIONS:], last]
+        # Until your rename is committed, a commit looks for the file under its old name.
+        rows = {name: rows[path] for path, name in new_names.items() if path in rows} | rows
         self._save(rows, without=changed)
+
+    def _committed_names(
+        self, refs: Refs, files: Mapping[bytes, File | None]
+    ) -> dict[bytes, bytes]:
+        """Return the path in `refs` of those edited files whose rename is not committed."""
+        bases = {it: base_file(self._store, refs.position.commit, refs.held, it) for it in files}
+        deleted = {path: base for path, base in bases.items() if base and not files[path]}
+        added = {path: file for path, file in files.items() if file and not bases[path]}
+        if not (deleted and added):
+            return {}
+        from pyvcs.merge.tree.renames.detect import detect_renames  # Few updates need it.
+
+        return detect_renames(self._store, deleted, added)
 
     def record_replaced(self, changed: FileChanges) -> None:
         """Forget the arrivals that a command has undone, as `revert` or `switch` does."""
@@ -207,9 +227,16 @@ class Arrivals:
 
     def forget(self, paths: Collection[bytes]) -> None:
         """Let the next save of these files count as an ordinary edit."""
-        self._save({}, without=set(map(self._recorded_name, paths)))
+        heads = ((path, self._oid_in(self._refs, path)) for path in paths)
+        names = {self._find(path, head)[0] for path, head in heads if head}
+        self._save({}, without={*paths, *names})
 
-    def _save(self, rows: _Record, *, without: Collection[bytes]) -> None:
+    def _save(self, arrivals: Mapping[bytes, list[Arrival]], *, without: Collection[bytes]) -> None:
+        rows = {
+            path: [" ".join(map(str, (it.version, it.committed, *it.olds))) for it in row]
+            for path, row in arrivals.items()
+        }
+
         def updated(record: _Record) -> _Record:
             kept = {path: texts for path, texts in record.items() if path not in without}
             return dict(list((kept | rows).items())[-MAX_FILES:])
@@ -232,18 +259,28 @@ class Arrivals:
         last = arrivals[-1]
         if head == last.committed:
             return arrivals
+        # The last update may have been rolled back.
+        if head in (each.committed for each in arrivals[-2:]):
+            return arrivals[:-1]
+        if head in last.olds[1:]:
+            return [last._replace(olds=last.olds[: last.olds.index(head, 1)])]
+        return [last] if self._extends(head, last) else []
+
+    def _extends(self, version: Oid, arrival: Arrival) -> bool:
+        """Return whether a version only appends, as `echo tea >> list`, which reloads no editor."""
+        if arrival.version in (version, _DELETED):
+            return arrival.version == version
         with suppress(PyvcsError):
-            # `echo tea >> list` reloads no editor. But it may also undo the removal of that line.
-            arrived = self._text(last.version)
-            if arrived and self._text(head).startswith(arrived):
-                olds = map(self._text, last.olds)
-                return [] if any(old.startswith(arrived) for old in olds) else [last]
-        return []
+            arrived, text = self._text(arrival.version), self._text(version)
+            olds = map(self._text, arrival.olds)  # It may bring back a last line that was removed.
+            undoes = (undoes_a_line(old=old, arrived=arrived, save=text) for old in olds)
+            return bool(arrived) and text.startswith(arrived) and not any(undoes)
+        return False
 
     def _is_kept(self, path: bytes, written: Oid) -> bool:
         """Return whether a version has all that has arrived, as one with conflict markers may."""
         for last in self._of(path)[-1:]:
-            if written == last.version or not last.olds:
+            if last.version in (written, _DELETED) or not last.olds:
                 return written == last.version
             with suppress(PyvcsError):
                 *olds, arrived, save = texts = list(
@@ -253,12 +290,14 @@ class Arrivals:
                 return all(texts) and not any(undoes)
         return False
 
-    def _recorded_name(self, path: bytes) -> bytes:
-        """Return the path at which a file's version has arrived. You may have renamed it since."""
-        if path in self._record:
-            return path
-        former = self._former_names.get(str(self._oid_in(self._refs, path)))
-        return former if former and self._worktree.is_free(former) else path
+    def _find(self, path: bytes, head: Oid) -> tuple[bytes, list[Arrival]]:
+        """Return a file's current arrivals, after their path. You may have renamed it since."""
+        if arrivals := self._current(path, head):
+            return path, arrivals
+        former = self._former_names.get(str(head))
+        if former and self._worktree.is_free(former):
+            return former, self._current(former, head)
+        return path, []
 
     @cached_property
     def _former_names(self) -> dict[str, bytes]:
@@ -266,8 +305,7 @@ class Arrivals:
         return {versions[0]: path for path, versions in versions_in(self._record).items()}
 
     def _oid_in(self, refs: Refs, path: bytes) -> Oid | None:
-        file = base_file(self._store, refs.position.commit, refs.held, path)
-        return file.oid if file and file.mode.is_file else None
+        return _oid_of(base_file(self._store, refs.position.commit, refs.held, path))
 
     def _text(self, oid: Oid) -> bytes:
         """Return the content of a version, or nothing if it is too large to compare."""
@@ -277,6 +315,10 @@ class Arrivals:
         if isinstance(save, WorktreeEntry):
             return self._worktree.content(save) if save.stat.size <= MAX_MERGE_BYTES else b""
         return self._text(save.oid) if isinstance(save, File) else save or b""
+
+
+def _oid_of(file: File | None) -> Oid | None:
+    return file.oid if file and file.mode.is_file else None
 
 
 def _resolved(saves: Mapping[bytes, Save]) -> set[bytes]:

@@ -71,6 +71,7 @@ class UnreadArrivals:
                 if is_written or not is_unread(status):
                     self._release(worktree, version)
             last = {(path, versions[0]) for path, versions in self._versions.items()}
+            self._looked_at &= last  # An older version may arrive again.
             self._pin_all(worktree, last - self._looked_at)
 
     def keep_overwritten(self, replica: Replica, save: Oid) -> Oid | None:
@@ -120,7 +121,7 @@ class UnreadArrivals:
             pin = self._pins[version]
             if is_unread(os.fstat(pin.descriptor)):
                 if entry and str(oid_of_file(worktree, entry)) == oid:
-                    self._looked_at.remove(version)  # A generator has written the same bytes.
+                    self._looked_at.discard(version)  # A generator has written the same bytes.
                 elif is_unread(os.fstat(pin.descriptor)):  # A read may have come just in time.
                     self._overwritten.add(version)
             _unpin(self._pins, [version])

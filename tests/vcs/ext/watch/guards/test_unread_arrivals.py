@@ -9,13 +9,16 @@ import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
+from typing import Any
 
 import pytest
 
 from pyvcs.ext.watch.auto_commit import AutoCommitter
 from pyvcs.ext.watch.guards import overwritten_versions, unread_arrivals
 from pyvcs.objects.codec import encode, oid_of
+from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
+from pyvcs.transaction import Transaction
 from pyvcs.worktree import unread
 from pyvcs.worktree.update.replace_files import FileWriter, Replacement
 from support.terminals.watched_machines import Machine, two_machines
@@ -432,6 +435,85 @@ def test_the_file_may_be_renamed(pair: Pair, where: int, *, is_saved_first: bool
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(
+    "steps",
+    [
+        "delete, passports",
+        "passports, delete, maps",
+        "rename, passports",
+        "rename, passports, maps",
+        "rename, passports, commit",
+        "passports, rename, maps",
+        "passports, rename, commit, maps",
+        "passports, append, maps",
+        "passports, chmod, append, commit",
+        "passports, shorten, append, commit",
+    ],
+)
+def test_an_old_copy_undoes_no_arrival_whatever_has_happened_since(pair: Pair, steps: str) -> None:
+    """The laptop sends lines, deletes, shortens and runs chmod. The rest happens on the desktop."""
+    laptop, desktop = pair
+    name, text = "trip.md", OLD
+    for step in steps.split(", "):
+        match step:
+            case "rename":
+                name = (desktop.folder / name).rename(desktop.folder / "june.md").name
+                continue
+            case "append":
+                desktop.type_line(f"echo rope >> {name}")
+                continue
+            case "commit":
+                desktop.round()
+                laptop.once()
+                continue
+            case "delete":
+                (laptop.folder / name).unlink()
+            case "chmod":
+                laptop.type_line(f"chmod +x {name}")
+            case _:
+                text = text.removesuffix("stove\n") if step == "shorten" else f"{step}\n{text}"
+                file = next(laptop.folder.glob("june.md"), laptop.folder / "trip.md")
+                laptop.write(file.name, text)
+        laptop.once()
+        desktop.run("sync")
+    assert "passports" in desktop.read(name)
+    by_rename(desktop, name, OLD.replace("tent", "hat\ntent"))
+    desktop.round()
+    desktop.run("resolve", "--theirs", name)
+    assert all(line in desktop.read(name) for line in ("hat", "passports"))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("has_moved_on", [False, True])
+def test_a_sync_may_be_interrupted(
+    pair: Pair, monkeypatch: pytest.MonkeyPatch, *, has_moved_on: bool
+) -> None:
+    laptop, desktop = pair
+    swap = Transaction._swap
+
+    def interrupted(tx: Transaction, new: Refs, *rest: Any, **options: Any) -> Refs:
+        is_update = new.position != tx.refs.position
+        if has_moved_on or not is_update:
+            new = swap(tx, new, *rest, **options)
+        if is_update:
+            raise KeyboardInterrupt
+        return new
+
+    if not has_moved_on:
+        arrive(pair)
+    laptop.write("trip.md", "maps\n" + ARRIVED)
+    laptop.once()
+    with monkeypatch.context() as patch:
+        patch.setattr(Transaction, "_swap", interrupted)
+        desktop.run("sync", check=False)
+    assert ("maps" in desktop.read("trip.md")) == has_moved_on
+    restart(desktop)
+    by_rename(desktop, "trip.md", STALE)
+    desktop.round()
+    assert "passports" in shown_conflicts(desktop)
+
+
+@pytest.mark.slow
 def test_an_update_that_renames_a_conflict_file_resolves_nothing(pair: Pair) -> None:
     laptop, desktop = pair
     desktop.write("trip.md", OLD.replace("Packing", "Bags"))
@@ -509,6 +591,20 @@ def test_you_can_delete_a_line_that_you_have_seen_before_a_crash(pair: Pair, com
     desktop.read("trip.md")
     restart(desktop)
     by_rename(desktop, "trip.md", desktop.read("trip.md").replace("passports\n", ""))
+    desktop.round()
+    assert not has_conflict(desktop)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("command", ["rm trip.md", "echo maps >> trip.md"])
+def test_you_can_delete_a_line_of_a_version_that_has_come_back(pair: Pair, command: str) -> None:
+    laptop, desktop = pair
+    arrive(pair)
+    laptop.type_line(command)
+    laptop.once()
+    desktop.round()
+    arrive(pair)
+    desktop.write("trip.md", desktop.read("trip.md").replace("passports\n", ""))
     desktop.round()
     assert not has_conflict(desktop)
 
