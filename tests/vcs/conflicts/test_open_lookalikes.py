@@ -187,7 +187,9 @@ def test_no_side_drops_a_pair_that_other_people_have_added(people: People) -> No
 @pytest.mark.slow
 def test_a_side_whose_item_was_deleted_since_does_not_delete_the_other_one(people: People) -> None:
     pull(people.bob, people.ann)
-    people.write(people.bob, ["swan=3", *OLD, "heron=2"])
+    people.bob.write("net.json", people.text(["swan=3", *OLD, "heron=2"]))
+    people.bob.run("add", "net.json")  # To delete all that has arrived looks like a stale save.
+    people.bob.run("commit", "-m", "edit")
     people.bob.run("resolve", "net.json", "--side", "Ann", check=False)
     assert people.new_hosts(people.bob) == ["heron=2", "swan=3"]
 
