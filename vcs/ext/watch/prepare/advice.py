@@ -20,7 +20,7 @@ from pyvcs.replica import Replica
 from pyvcs.state.private_folders import is_open_to_all, is_own_home
 from pyvcs.state.remote import LocalPath, Remote
 from pyvcs.sync.guards.receivers import watched_remotes
-from pyvcs.sync.keys import key_for
+from pyvcs.sync.keys import key_for, uses_encryption
 from pyvcs.worktree.git_excludes import global_excludes
 
 
@@ -56,6 +56,8 @@ def typo_advice(replica: Replica, new: Remote, *, is_added: bool = False) -> str
     """Say how `new` can replace origin, if no commit has come from there yet, as after a typo."""
     known, tip = remotes(replica), replica.refs.current_tip
     if new.name or tip is None or [each.name for each in known] != [DEFAULT_REMOTE]:
+        return ""
+    if uses_encryption(replica):  # Another hint says how to go on with a key.
         return ""
     commits = map(replica.store.commit, replica.history.latest_first([tip]))
     if any(each.replica != replica.id for each in commits):
