@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
-from pyvcs import Commit, Identity, Repository
-from pyvcs.errors import NothingToCommit, WouldConflict
+from pyvcs import Commit, Identity, Repository, Side
+from pyvcs.errors import FailedCheck, InvalidValue, NothingToCommit, Refused, WouldConflict
 from support.people import ADA
 
 BOB = Identity("Bob", "bob@example.org")
@@ -96,3 +96,117 @@ def test_an_open_conflict_refuses_nothing_and_a_resolution_can_be_reverted() -> 
     [conflict] = store.conflicts()
     store.revert(store.resolve(conflict, value=7, author=ADA), author=ADA)
     assert [each.pointer for each in store.conflicts()] == ["/a"]
+
+
+def questions(store, commit, **options):
+    tip = store.lookup()
+    with pytest.raises(WouldConflict) as refusal:
+        store.revert(commit, author=ADA, **options)
+    assert store.lookup() == tip
+    return refusal.value.conflicts
+
+
+def answers(store, commit, choice, **options):
+    return {each.fingerprint: choice for each in questions(store, commit, **options)}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("path", "versions"),
+    [
+        ("a.json", [b'{"seat": 1}', b'{"seat": 2}', b'{"seat": 3}']),
+        ("a.txt", [b"tea\n", b"soup\n", b"rice\n"]),
+        ("a.csv", [b"id,n\n7,1\n", b"id,n\n7,2\n", b"id,n\n7,3\n"]),
+        ("a.bin", [b"\0a", b"\0b", b"\0c"]),
+        ("a.txt", [b"tea\n", b"soup\n", None]),
+    ],
+)
+def test_ours_is_the_old_version_and_theirs_the_later_one(path, versions) -> None:
+    store = Repository.in_memory()
+    _, mine, tip = (save(store, path, version, BOB) for version in versions)
+    [conflict] = questions(store, mine)
+    assert {side.name: side.author for side in conflict.sides} == {"ours": ADA, "theirs": BOB}
+    with pytest.raises(NothingToCommit, match="with these choices"):
+        store.revert(mine, choices={conflict.fingerprint: "theirs"}, author=ADA)
+    revert = store.revert(mine, choices={conflict.fingerprint: "ours"}, author=ADA)
+    assert (store.read_bytes(path), store.conflicts()) == (versions[0], [])
+    assert revert.parents == (tip.id,)
+
+
+def disputed_title(store):
+    """Ada changes a title, pays, and deletes a day. Then Bob changes the title, and pays."""
+    store.set_rules("*.json", {"/paid": "counter"}, author=ADA)
+    save(store, "a.json", {"title": "A", "paid": 0, "days": ["Mon"]})
+    mine = save(store, "a.json", {"title": "B", "paid": 50, "days": []})
+    save(store, "a.json", {"title": "C", "paid": 70, "days": []}, BOB)
+    return mine
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("part", "choice", "expected"),
+    [
+        ({}, "ours", {"title": "A", "paid": 20, "days": ["Mon"]}),
+        ({}, "theirs", {"title": "C", "paid": 20, "days": ["Mon"]}),
+        ({"paths": ["a.json"]}, Side("D"), {"title": "D", "paid": 20, "days": ["Mon"]}),
+        ({"pointer": "/title"}, "ours", {"title": "A", "paid": 70, "days": []}),
+    ],
+)
+def test_an_answered_undo_counts_once_and_can_be_redone(tmp_path, part, choice, expected) -> None:
+    with Repository.init(tmp_path, bare=True) as store:
+        mine = disputed_title(store)
+        before = store.read_json("a.json")
+        request = {"choices": answers(store, mine, choice, **part), "message": "undo", **part}
+        undo = store.revert(mine, author=ADA, **request)
+        assert (store.read_json("a.json"), store.conflicts()) == (expected, [])
+        assert [each.message.splitlines()[0] for each in store.log()][:2] == ["undo", "edit"]
+        with pytest.raises(NothingToCommit, match="already reverted"):
+            store.revert(mine, author=ADA, **request)
+        # A message may quote another revert, whose record must not count for this one.
+        store.revert(undo, message=undo.message, author=ADA)
+        assert store.read_json("a.json") == before
+        store.revert(mine, author=ADA, **request)
+        assert (store.read_json("a.json"), store.fsck()) == (expected, [])
+
+
+@pytest.mark.slow
+def test_an_answer_holds_only_while_the_conflict_is_the_same() -> None:
+    store = Repository.in_memory()
+    mine = disputed_title(store)
+    choices = answers(store, mine, "ours")
+    save(store, "a.json", {"title": "D", "paid": 70, "days": []}, BOB)
+    assert [each.theirs for each in questions(store, mine, choices=choices)] == ["D"]
+    save(store, "a.json", {"title": "B", "paid": 70, "days": []}, BOB)
+    assert questions(store, mine, choices=choices) == ()
+    save(store, "a.json", {"title": "C", "paid": 75, "days": []}, BOB)
+    assert len(questions(store, mine, choices=choices | {"other": "ours"})) == 1
+    with pytest.raises(InvalidValue, match="no side 'mine'"):
+        store.revert(mine, choices=dict.fromkeys(choices, "mine"), author=ADA)
+    store.revert(mine, choices=choices, author=ADA)
+    assert store.read_json("a.json") == {"title": "A", "paid": 25, "days": ["Mon"]}
+
+
+@pytest.mark.slow
+def test_two_replicas_that_answer_the_same_undo_subtract_once() -> None:
+    one, two = Repository.in_memory(), Repository.in_memory()
+    mine = disputed_title(one)
+    two.sync(one)
+    for store in (one, two):
+        store.revert(mine, choices=answers(store, mine, "ours"), author=ADA)
+    assert not two.sync(one).conflicts
+    assert two.read_json("a.json") == {"title": "A", "paid": 20, "days": ["Mon"]}
+
+
+@pytest.mark.slow
+def test_rules_and_checks_judge_the_answered_revert() -> None:
+    store = Repository.in_memory()
+    store.set_rules("a.json", {"": {"identity": "id", "unique": "seat"}}, author=ADA)
+    _, mine = (save(store, "a.json", [{"id": "a", "seat": seat}]) for seat in (1, 2))
+    tip = save(store, "a.json", [{"id": "a", "seat": 3}, {"id": "b", "seat": 1}], BOB)
+    with pytest.raises(FailedCheck):
+        store.revert(mine, choices=answers(store, mine, "ours"), author=ADA)
+    choices, seen = answers(store, mine, Side(4)), []
+    with pytest.raises(Refused, match="your check"):
+        store.revert(mine, choices=choices, check=lambda _new: False, author=ADA)
+    assert store.lookup() == tip
+    assert [store.revert(mine, choices=choices, check=seen.append, author=ADA)] == seen

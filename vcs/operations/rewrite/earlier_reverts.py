@@ -63,6 +63,12 @@ def revert_record(
     return f"{sentence}.\n\n{lines}" if lines else f"{sentence}.\n"
 
 
+def reworded(message: str, text: str) -> str:
+    """Return the message of a revert with another subject, from which any record is removed."""
+    own = _PLACE.sub("", _SENTENCE.sub("", text)).strip()
+    return f"{own}\n\n{message.partition('\n\n')[2]}"
+
+
 def with_new_ids(replica: Replica, message: str, *, source: Oid, onto: Collection[Oid]) -> str:
     """Return the message for a copy of `source`. A revert then names the copy of its commit."""
     said = _SENTENCE.search(message)
