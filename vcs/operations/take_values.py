@@ -23,7 +23,7 @@ from pyvcs.paths.path_text import in_quotes, path_argument
 from pyvcs.queries.commit_files import find_entry
 from pyvcs.queries.diff import FileDiff, diff_commits, diff_of_change
 from pyvcs.queries.pathspec import Pathspec
-from pyvcs.queries.spelling import repaired
+from pyvcs.queries.spelling import repaired, respelled_in
 from pyvcs.queries.value_diff import in_both_versions, select_values
 from pyvcs.queries.worktree_diff import diff_worktree
 from pyvcs.queries.worktree_scan import WorktreeScan, unknown_path
@@ -68,7 +68,7 @@ def _with_old_spelling(
     for file in edited:
         if file.is_edited_table():
             check_no_markers(replica, file.path, file.new())
-            if (result := repaired(replica, [file]))[0] != file.new():
+            if (result := repaired(replica, file, respelled_in([file])))[0] != file.new():
                 yield file.path, result
         elif file.word == "modified" and format_of(file.path) == "table":
             replica.warn(f"skipped {in_quotes(file.path)}: it is empty, too large, or in UTF-16")

@@ -28,7 +28,10 @@ def tables_of_commit(replica: Replica, commit: Oid) -> list[list[FileDiff]]:
 
 
 def respelled_in(versions: Sequence[FileDiff], damaged: Respellings | None = None) -> Respellings:
-    """Return the respelled cells of a table, after comparing all of its rows."""
+    """Return the respelled cells of a table, after comparing all of its rows.
+
+    With `damaged`, an earlier version, only its damage counts.
+    """
     parents, file = [each.old() for each in versions], versions[0]
     return Respellings(parents, file.new(), file.declared_key(), damaged)
 
@@ -57,14 +60,9 @@ def spelling_to_undo(versions: Sequence[FileDiff]) -> Respellings | None:
     return found
 
 
-def repaired(
-    replica: Replica, versions: Sequence[FileDiff], damaged: Respellings | None = None
-) -> tuple[bytes, int]:
-    """Return a table with its old spelling, and how many cells that changes. Warns of others.
-
-    With `damaged`, an earlier version, only its damage is repaired.
-    """
-    path, found = path_text(versions[0].path), respelled_in(versions, damaged)
+def repaired(replica: Replica, file: FileDiff, found: Respellings) -> tuple[bytes, int]:
+    """Return a table with its old spelling, and how many cells that changes. Warns of others."""
+    path = path_text(file.path)
     try:
         repair = Repair(found)
     except CannotWrite as error:

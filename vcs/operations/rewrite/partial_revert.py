@@ -40,7 +40,7 @@ from pyvcs.paths.tree_paths import with_folders
 from pyvcs.queries.concurrent_edits import ValueChange, as_last_edit
 from pyvcs.queries.diff import FileDiff, diff_commits, with_renames
 from pyvcs.queries.pathspec import Pathspec, parse_pathspec
-from pyvcs.queries.spelling import repaired, spelling_to_undo, tables_of_commit
+from pyvcs.queries.spelling import repaired, respelled_in, spelling_to_undo, tables_of_commit
 from pyvcs.queries.value_diff import in_both_versions, select_values
 from pyvcs.replica import Replica
 
@@ -189,7 +189,8 @@ class Spelling:
             now = later.get(versions[0].path)
             since = [_followed_by(each, now) for each in versions] if now else versions
             if any(map(FileDiff.is_edited_table, since)):
-                content, _ = repaired(replica, since, found if now else None)
+                left = respelled_in(since, found) if now else found
+                content, _ = repaired(replica, since[0], left)
                 contents |= _with_content(overlay, since[0], content, ()).changes
         if not contents:
             raise PathUnknown(
