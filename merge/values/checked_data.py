@@ -53,8 +53,12 @@ class CheckedData:
         if name != "table":
             self._value = cached_parse((_load, name), content, lambda: _load(path, content, name))
         elif content.strip():
-            table = KeyedTable(content, header_with=declared_key(path, rules))
-            self._columns, self._value = _rows(table, {*columns, *ID_FIELDS})
+            key, wanted = declared_key(path, rules), frozenset({*columns, *ID_FIELDS})
+            self._columns, self._value = cached_parse(
+                (_rows, key, wanted),
+                content,
+                lambda: _rows(KeyedTable(content, header_with=key), wanted),
+            )
         else:
             self._value = {}
 
