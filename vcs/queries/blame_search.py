@@ -7,9 +7,9 @@ Idea.        At first, the given commit is blamed for all elements of the file. 
              blame for elements that are not in the merge of its parents. A commit that resolves a
              conflict also passes the blame to the commits that its sides came from.
 Invariant.   A commit is examined after all its descendants that are blamed for elements.
-Cost.        A lookup in a tree for each commit in between, and a comparison of two versions
-             wherever the file changed. The walk ends early at a commit whose blame is still in
-             `replica.query_cache`.
+Cost.        A lookup in a tree for each commit in between, unless `Shortcuts` skips it, and a
+             comparison of two versions wherever the file changed. The walk ends early at a commit
+             whose blame is still in `replica.query_cache`.
 Result.      The commit of each element, and the element's path and position there.
 Source.      git's blame.c, where a suspect passes the blame to its parents.
 Not handled. Elements that were moved or copied within a file, except items of JSON lists and
@@ -36,7 +36,7 @@ from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.damage import reading_file
-from pyvcs.objects.store.tree_files import entries_of_many
+from pyvcs.queries.log import next_edit
 from pyvcs.queries.parents import seen_parents
 from pyvcs.queries.revision import commits_of_side
 from pyvcs.replica import Replica
@@ -114,7 +114,10 @@ class Elements[K: Hashable](Protocol):
 class BlameSearch[K: Hashable]:
     """One walk back through history, which passes the blame from commits to their parents."""
 
-    def __init__(self, versions: FileVersions, elements: Elements[K]) -> None:
+    def __init__(
+        self, versions: FileVersions, elements: Elements[K], *, skips: bool = True
+    ) -> None:
+        self._shortcuts = Shortcuts(versions) if skips else None
         self._graph = versions.replica.history.graph
         self._query_cache = versions.replica.query_cache
         self._versions = versions
@@ -127,14 +130,21 @@ class BlameSearch[K: Hashable]:
 
     def run(self, commit: Oid, path: bytes, elements: Collection[K]) -> dict[K, Blamed[K]]:
         """Return the commit that set each element of the file at `path` in `commit`."""
+        commit = self._skip(commit, path)  # Later walks find the cached result only there.
         self._pass_to(commit, path, Suspects(list(elements), list(elements)))
         while self._heap:
             oid = self._graph.oid(-heappop(self._heap))
             for path_there, suspects in self._pending.pop(oid).items():
-                self._examine(oid, path_there, suspects)
+                if (further := self._skip(oid, path_there)) != oid:
+                    self._pass_to(further, path_there, suspects)
+                else:
+                    self._examine(oid, path_there, suspects)
         if self._elements.cache_key is not None:
             self._cache_result(commit, path)
         return self._result
+
+    def _skip(self, commit: Oid, path: bytes) -> Oid:
+        return (self._shortcuts and self._shortcuts.skip(commit, path)) or commit
 
     def _cached(self, commit: Oid, path: bytes) -> dict[K, Blamed[K]]:
         """Return the results of earlier walks from a commit, by line number or by pointer."""
@@ -233,21 +243,42 @@ class BlameSearch[K: Hashable]:
             self._result[element] = Blamed(commit, path, position)
 
 
+class Shortcuts:
+    """Lets one walk skip the commits that the log of its file leaves out. That log is cached."""
+
+    def __init__(self, versions: FileVersions) -> None:
+        self._versions = versions
+        self._edit: int | None = None
+        """The position in the graph of the last edit that the log has found."""
+
+    def skip(self, commit: Oid, path: bytes) -> Oid | None:
+        """Return `commit`, or an ancestor since which the file is the same; None if it never was."""
+        replica = self._versions.replica
+        position_of = replica.history.graph.ensure
+        # Where branches overlap, the log has no shortcut to its edit. Don't search for it again.
+        is_searched = self._edit is not None and position_of(commit) >= self._edit
+        if is_searched or self._versions.parent_with_same(commit, path) is None:
+            return commit
+        if (found := next_edit(replica, self._versions.remerger, commit, path)) is None:
+            return None
+        commit, edit = found
+        self._edit = position_of(edit)
+        return commit
+
+
 class FileVersions:
     """Finds versions of a file without reading commits. One query shares it among its searches."""
 
     def __init__(self, replica: Replica) -> None:
-        remerger = Remerger(replica.store, replica.history, replica.backend)
         self.replica = replica
         self._store = replica.store
         self._graph = replica.history.graph
-        self._remerger = remerger
-        self._entry_at = entries_of_many(remerger.objects)
+        self.remerger = Remerger(replica.store, replica.history, replica.backend)
 
     def read(self, file: FileVersion) -> bytes:
         """Return the content of a version."""
         with reading_file(file.path):
-            return self._remerger.objects.blob(file.oid)
+            return self.remerger.objects.blob(file.oid)
 
     def at(self, commit: Oid, path: bytes) -> FileVersion | None:
         """Return the file at a path in a commit."""
@@ -255,10 +286,10 @@ class FileVersions:
 
     def expected(self, merge: Oid, path: bytes) -> FileVersion | None:
         """Return the file at a path in the merge of the parents of an automatic merge."""
-        return self._file(self._remerger.expected_tree(merge, path), path)
+        return self._file(self.remerger.expected_tree(merge, path), path)
 
     def _file(self, tree: Oid, path: bytes) -> FileVersion | None:
-        entry = self._entry_at(tree, path)
+        entry = self.remerger.entry_at(tree, path)
         return None if entry is None or entry.mode is Mode.TREE else FileVersion(path, entry.oid)
 
     def parent_with_same(self, commit: Oid, path: bytes) -> Oid | None:

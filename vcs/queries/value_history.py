@@ -4,7 +4,7 @@ Idea.        Walk through the ancestors, and keep track of where the values are.
              parents, because a merge may show only one of two edits, and also where the file is
              missing, because it may have been deleted by accident.
 Invariant.   A commit comes before its ancestors.
-Cost.        A lookup in a tree for each ancestor, and a step of value_steps.py wherever the file
+Cost.        That of the file's log, which is cached, and a step of value_steps.py wherever the file
              changed.
 Not handled. The history of an item of a list starts where it was last added.
              A value that was set in an invalid version counts for the next valid one.
@@ -25,7 +25,7 @@ from pyvcs.merge.json.pointer import resolve_pointer
 from pyvcs.merge.json.value import ABSENT, SideValue
 from pyvcs.merge.values.selector import Selector
 from pyvcs.objects.oid import Oid
-from pyvcs.queries.blame_search import FileVersion, FileVersions
+from pyvcs.queries.blame_search import FileVersion, FileVersions, Shortcuts
 from pyvcs.queries.concurrent_edits import Found, ValueChange, in_sequence
 from pyvcs.queries.log import last_commit_with
 from pyvcs.queries.parents import seen_parents
@@ -95,10 +95,16 @@ class _Walk[P]:
 
     def run(self, commit: Oid, path: bytes, position: P) -> Iterator[Found]:
         """Yield each value that differs between a commit and one of its parents."""
+        shortcuts = Shortcuts(self._versions)
         self._queue(commit, path, position)
         while self._heap:
             _, commit = heappop(self._heap)
             path, position = self._pending.pop(commit)
+            # While another branch waits, the order of arrival decides between their positions.
+            if not self._heap:
+                if (further := shortcuts.skip(commit, path)) is None:
+                    return
+                commit = further
             file = self._versions.at(commit, path)
             sources = list(self._sources(commit, path, file, position))
             yield from self._changes(commit, path, file, position, sources)

@@ -185,6 +185,23 @@ def test_a_program_walks_only_the_new_commits_even_after_a_gc() -> None:
     assert (calls["look"], calls["_examine"]) == (2, 2)
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("path", "text"), [("a.json", b'{"k": {"v": %d}}'), ("a.csv", b"id,v\nk,%d\n")]
+)
+def test_history_and_blame_skip_the_saves_that_the_log_has_passed(path: str, text: bytes) -> None:
+    repository = Repository(Replica.in_memory())
+    for number in range(12):
+        files = {"busy.json": [number]} | ({path: text % number} if number in (3, 7) else {})
+        repository.save(files, f"{number}", onto="main")
+    list(repository.log(path))
+    with counted_calls() as calls:
+        assert [commit.message for commit, _ in repository.history(path, "/k/v")] == ["7", "3"]
+        assert repository.blame(path)["/k/v"].message == "7"
+    assert (calls["_parents"], calls["_examine"]) == (2, 1)
+    assert calls["look"] <= 3
+
+
 def test_the_least_recently_used_entry_is_evicted() -> None:
     cache = QueryCache(max_bytes=3)
     for key in "abca":
