@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from pyvcs.merge.json.json_diff import leaf_pointers
 from pyvcs.merge.json.value import ABSENT, Json
-from pyvcs.merge.values.compare import compare
 from pyvcs.merge.values.selector import Selector
 from pyvcs.objects.oid import Oid
 from pyvcs.queries.blame_search import Blamed, BlameSearch, FileVersions
@@ -20,7 +19,8 @@ def blame_document(
     versions = FileVersions(replica)
     values = DocumentValues(versions, commit, path, rules_from=commit)
     wanted: dict[str, Json] = {}
-    pointers = _selected(versions, values, selector)
+    plain = values.plain_pointer(selector)
+    pointers = values.selected(selector) if plain is None else [plain]
     for pointer in pointers:
         if (whole := values.value(values.newest, pointer)) is not ABSENT:
             for each in (pointer, *leaf_pointers(whole, pointer)):
@@ -41,12 +41,3 @@ def blame_document(
             ):
                 blamed[pointer] = Blamed(last.commit, last.path, last.pointer)
     return [(position, part, blamed[position]) for position, part in wanted.items()]
-
-
-def _selected(versions: FileVersions, values: DocumentValues, selector: Selector) -> list[str]:
-    """Return the JSON pointers that a selector means in the newest version."""
-    if (pointer := values.plain_pointer(selector)) is not None:
-        return [pointer]
-    file = values.newest
-    as_new = compare(file.path, None, versions.read(file), values.rules)
-    return [change.pointer for change in as_new.find(selector) or ()]

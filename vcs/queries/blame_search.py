@@ -12,8 +12,8 @@ Cost.        A lookup in a tree for each commit in between, unless `Shortcuts` s
              whose blame is still in `replica.query_cache`.
 Result.      The commit of each element, and the element's path and position there.
 Source.      git's blame.c, where a suspect passes the blame to its parents.
-Not handled. Elements that were moved or copied within a file, except items of JSON lists and
-             rows of tables.
+Not handled. Elements that were moved or copied within a file, except items of JSON lists,
+             cards under the rule `moves`, and rows of tables.
              A value that was set in an invalid version is blamed on the next valid one.
 """
 
@@ -36,7 +36,7 @@ from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.damage import reading_file
-from pyvcs.queries.log import next_edit
+from pyvcs.queries.log import WalkStep, cached_edits
 from pyvcs.queries.parents import seen_parents
 from pyvcs.queries.revision import commits_of_side
 from pyvcs.replica import Replica
@@ -252,18 +252,19 @@ class Shortcuts:
         """The position in the graph of the last edit that the log has found."""
 
     def skip(self, commit: Oid, path: bytes) -> Oid | None:
-        """Return `commit`, or an ancestor since which the file is the same; None if it never was."""
+        """Return `commit`, or an ancestor with the same file; None if there never was a file."""
         replica = self._versions.replica
         position_of = replica.history.graph.ensure
         # Where branches overlap, the log has no shortcut to its edit. Don't search for it again.
         is_searched = self._edit is not None and position_of(commit) >= self._edit
         if is_searched or self._versions.parent_with_same(commit, path) is None:
             return commit
-        if (found := next_edit(replica, self._versions.remerger, commit, path)) is None:
-            return None
-        commit, edit = found
-        self._edit = position_of(edit)
-        return commit
+        for each in cached_edits(replica, self._versions.remerger, [commit], path):
+            if isinstance(each, WalkStep):
+                self._edit = position_of(each.oid)
+                return commit
+            [commit] = each.tips  # All lines of history lead to a cut.
+        return None
 
 
 class FileVersions:

@@ -15,6 +15,7 @@ from pyvcs.merge.json.pointer import join_pointer, resolve_pointer, split_pointe
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.rules.rules import rules_for_path
 from pyvcs.merge.tree.side import rules_in
+from pyvcs.merge.values.compare import compare
 from pyvcs.merge.values.selector import Selector, is_pattern, name_in
 from pyvcs.objects.oid import Oid
 from pyvcs.paths.path_text import in_quotes, path_argument
@@ -77,7 +78,7 @@ class DocumentValues:
         return not isinstance(self._read(file), InvalidDocument)
 
     def plain_pointer(self, selector: Selector) -> str | None:
-        """Return the JSON pointer that a selector is, or None if it has a pattern or an id."""
+        """Return the JSON pointer that a selector is, or None if that needs a comparison."""
         if is_pattern(selector.steps):
             return None
         names = list(map(name_in, selector.steps))
@@ -85,10 +86,22 @@ class DocumentValues:
         for depth, name in enumerate(names):
             parent = self.value(self.newest, join_pointer(names[:depth]))
             if isinstance(parent, list) and not bytes.isdigit(name.encode(errors="replace")):
-                return None
+                return self._field_of_card(selector)
             if is_toml and isinstance(parent, dict) and name not in parent:
                 return None
         return join_pointer(names)
+
+    def _field_of_card(self, selector: Selector) -> str | None:
+        """Return the pointer of a scalar. A comparison would guess moves, and ignore their rule."""
+        for pointer in self.selected(selector) if self.rules.has_moves else ():
+            if not isinstance(self.value(self.newest, pointer), dict | list):
+                return pointer
+        return None
+
+    def selected(self, selector: Selector) -> list[str]:
+        """Return the JSON pointers that a selector means in the newest version."""
+        as_new = compare(self.newest.path, None, self._versions.read(self.newest), self.rules)
+        return [change.pointer for change in as_new.find(selector) or ()]
 
     def position(self, pointer: str) -> str:
         """Return the position of a pointer in the newest version."""
@@ -137,13 +150,23 @@ class DocumentValues:
         prefixes = [join_pointer(steps[:length]) for length in range(len(steps) + 1)]
         present = [prefix for prefix in prefixes if resolve_pointer(new, prefix) is not ABSENT]
         found = self._previous(earlier, later, present, changed_too=True)
-        depth = len(found) - 1
+        # A card may have moved into a list that is new.
+        depth = max(map(prefixes.index, found))
         pointer = found[prefixes[depth]]
         for step in steps[depth:]:
             if isinstance(resolve_pointer(old, pointer), list):
                 return None
             pointer += join_pointer([step])
         return pointer
+
+    def source(self, earlier: FileVersion, later: FileVersion, position: str) -> str | None:
+        """Return the earlier pointer of a card that has come from another list, or None."""
+        around, _, step = position.rpartition("/")
+        if not (self.rules.has_moves and step.isdigit()):
+            return None
+        found = self._previous(earlier, later, [around, position], changed_too=True)
+        old = found.get(position)
+        return old if old and old.rpartition("/")[0] != found.get(around) else None
 
     def _previous(
         self,

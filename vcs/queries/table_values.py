@@ -155,6 +155,9 @@ class TableValues:
         has_same_columns = self.rows(earlier).columns == self.rows(later).columns
         return before if has_same_columns and not changed else None
 
+    def source(self, *_: object) -> None:
+        """Return None, because a row can't leave its table."""
+
     def follow(
         self, earlier: FileVersion, later: FileVersion, position: Position
     ) -> Position | None:

@@ -78,6 +78,9 @@ class Values[K: Hashable](Elements[K], Protocol):
     def follow(self, earlier: FileVersion, later: FileVersion, position: K) -> K | None:
         """Return the earlier position of a value, even if it has changed, or None."""
 
+    def source(self, earlier: FileVersion, later: FileVersion, position: K, /) -> str | None:
+        """Return the earlier pointer of a card that has come from another list, or None."""
+
 
 type _Place[K] = tuple[FileVersion, K]
 """A position in a version. While the file is missing, that is the version that came next."""
@@ -98,8 +101,9 @@ class OneValue[K: Hashable]:
     ) -> Step[_Place[K]] | None:
         """Go from `new` to `old`, one of which may be missing. Return None if `old` is invalid."""
         values, earlier = self._values, None
+        source = values.source(old, *at) if old and new else None
         if old is not None:
-            if new is not None and (unchanged := self._unchanged(old, at)) is not None:
+            if new and not source and (unchanged := self._unchanged(old, at)) is not None:
                 return Step((old, unchanged), ())
             if not values.is_valid(old):
                 return None
@@ -111,7 +115,7 @@ class OneValue[K: Hashable]:
         if before is not ABSENT or after is not ABSENT:
             holder = earlier if earlier and after is ABSENT else at
             pointer = values.pointer(*(at if new else holder))
-            edits.append(Edit(pointer, before, after, values.records(*holder)))
+            edits.append(Edit(pointer, before, after, values.records(*holder), source))
         return Step(earlier if old else at, edits)
 
     def _unchanged(self, old: FileVersion, at: _Place[K]) -> K | None:

@@ -181,7 +181,7 @@ def _records_with_two_sides(preview: ValueMerge, path: Path, matching: Matching)
 
 def _without_moving_items(merge: ValueMerge, path: Path, lists: Lists) -> Sequence[list[Json]]:
     """Leave out the lists between which cards move, lest their columns look renumbered."""
-    if not any(rule.moves for _, rule in merge.rules.value_rules):
+    if not merge.rules.has_moves:
         return lists
 
     def rest(index: int, record: Json) -> Json:
