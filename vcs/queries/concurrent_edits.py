@@ -26,7 +26,7 @@ class ValueChange:
     """How a commit changed a value. `before` or `after` is ABSENT if it added or removed it.
 
     `path` and `pointer` say where the value was in that commit. `records` has the ids and names of
-    the records that it is in, outermost first. `source` is the former pointer of a value that has
+    the records that it is in, outermost first. `source` is the former pointer of a value that only
     moved; the history of a single value only lists that for a card that has changed lists.
     """
 

@@ -6,7 +6,8 @@ Idea.        Walk through the ancestors, and keep track of where the values are.
 Invariant.   A commit comes before its ancestors.
 Cost.        That of the file's log, which is cached, and a step of value_steps.py wherever the file
              changed.
-Not handled. The history of an item of a list starts where it was last added.
+Not handled. The history of an item of a list starts where it was last added, unless it came from
+             another list under the rule `moves`.
              A value that was set in an invalid version counts for the next valid one.
 """
 
@@ -14,12 +15,14 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Iterator
+from dataclasses import replace
 from heapq import heappop, heappush
 from itertools import chain
 from typing import Any, NamedTuple
 
 from pyvcs.arguments import FilePath
 from pyvcs.merge.file_format import format_of
+from pyvcs.merge.json.equality import equal_values
 from pyvcs.merge.json.json_diff import find_previous_paths, leaf_pointers
 from pyvcs.merge.json.pointer import resolve_pointer
 from pyvcs.merge.json.value import ABSENT, SideValue
@@ -73,7 +76,15 @@ def changes_of[K](
 ) -> Iterator[ValueChange]:
     """Yield the changes of one value. `file` is the version in `commit`, or else the last one."""
     walk = _Walk(versions, OneValue(values, versions.replica.query_cache))
-    return in_sequence(versions.replica.history, walk.run(commit, file.path, (file, position)))
+    found = walk.run(commit, file.path, (file, position))
+    return map(_as_arrival_or_edit, in_sequence(versions.replica.history, found))
+
+
+def _as_arrival_or_edit(change: ValueChange) -> ValueChange:
+    """Show the move of a card as an addition with a `source`, unless it was also edited."""
+    if change.source and equal_values(change.before, change.after):
+        return replace(change, before=ABSENT)
+    return replace(change, source=None)
 
 
 class _Source[P](NamedTuple):

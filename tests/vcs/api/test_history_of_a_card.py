@@ -135,6 +135,7 @@ def test_an_edit_keeps_its_writer_when_a_merge_moves_the_card(step) -> None:
     store.save({"board.json": IN_B}, "move", onto=start, author=ADA)
     assert edits(store, f"/b/cards/{step}/hours") == [("edit", 3, 5), ADDED]
     blamed = store.blame("board.json")
+    assert [message for message, *_ in edits(store, f"/b/cards/{step}")] == ["move", "edit", "0"]
     assert [blamed[f"/b/cards/0/{field}"].message for field in ("id", "hours")] == ["0", "edit"]
 
 
@@ -142,7 +143,9 @@ def test_the_history_of_the_card_itself_lists_its_moves() -> None:
     store = saved(IN_A, IN_B, board(a=[card(hours=5)], b=[]))
     changes = [each for _, each in store.history("board.json", "/a/cards/0")]
     assert [(each.source, each.pointer, each.before, each.after) for each in changes] == [
-        ("/b/cards/0", "/a/cards/0", card(), card(hours=5)),
-        ("/a/cards/0", "/b/cards/0", card(), card()),
+        (None, "/a/cards/0", card(), card(hours=5)),
+        ("/a/cards/0", "/b/cards/0", ABSENT, card()),
         (None, "/a/cards/0", ABSENT, card()),
     ]
+    store.revert("main", change=changes[0], author=ADA)
+    assert store.read_json("board.json") == IN_B
