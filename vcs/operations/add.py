@@ -80,6 +80,8 @@ def add(
     named = set(paths) - expanded_by_shell(replica, typed)
     forced = unconfirmed_paths(replica, paths, named) if force else {}
     scan = WorktreeScan(replica, replica.refs.index, named, forced)
+    if not choose:  # A person may take minutes, and must get the version that was shown.
+        scan.worktree.bytes_to_keep = 64 * 1024 * 1024
     # A formatter adds each file of the commit by name, but has decided none of their conflicts.
     decided = () if replica.is_in_pre_commit else typed
     in_conflict = _files_to_resolve(replica, scan, paths, named=decided)
@@ -215,7 +217,7 @@ def _stage_contents(replica: Replica, scan: WorktreeScan, contents: Contents) ->
     with transaction(replica, "add") as tx:
         if tx.refs.index != scan.cache.commit:
             raise Refused("another command has changed what is staged", hint="try again")
-        check_no_markers_left(replica, contents)
+        check_no_markers_left(replica, contents, scan.worktree)
         moves = follow_renames(replica, scan, changes)
         files = store_files(replica, tx.refs.index, {**contents, **moves}, scan.worktree)
         update = replica.planner.plan_overwrite(tx.refs.position.commit, moves) if moves else None

@@ -105,6 +105,9 @@ class Worktree:
         self._was_private = was_private
         self.arriving: Oid | None = None
         """The commit whose files are being written. During a pull, no branch has it yet."""
+        self.bytes_to_keep = 0
+        """Room for small files, which are then read once. It hides edits, so no update sets it."""
+        self._kept: dict[WorktreeEntry, bytes] = {}
 
     def was_filtered(self, path: bytes) -> bool:
         """Return whether a filter has named this path, or a folder above it.
@@ -303,6 +306,9 @@ class Worktree:
         if entry is None or not entry.mode.is_file:
             return b""
         try:
+            if entry.stat.size < min(size, self.bytes_to_keep):
+                with suppress(ChangedWhileRead):  # A guard must still see how it begins now.
+                    return self.content(entry)
             with self._open(entry, may_change=True) as descriptor:
                 return read_exactly(descriptor, size)
         except OSError, PathUnknown:
@@ -416,7 +422,9 @@ class Worktree:
         return relative.replace(_SEPARATOR, b"/") or None
 
     def stream(self, entry: WorktreeEntry) -> Content:
-        """Return the bytes of a large file, in pieces. They raise ChangedWhileRead."""
+        """Return the bytes of a file, in pieces. They raise ChangedWhileRead."""
+        if entry.stat.size < PIECE:
+            return Content(entry.stat.size, lambda: [self.content(entry)])
         return Content(entry.stat.size, partial(self._pieces, entry))
 
     def _pieces(self, entry: WorktreeEntry) -> Iterator[bytes]:
@@ -466,6 +474,8 @@ class Worktree:
 
         Raises ChangedWhileRead if the file has another size now, or is written meanwhile.
         """
+        if entry in self._kept:
+            return self._kept[entry]
         if entry.mode is Mode.SYMLINK and os.path.islink(self.absolute(entry.path)):
             return os.readlink(self.absolute(entry.path))
         with self._open(entry) as descriptor:
@@ -474,6 +484,9 @@ class Worktree:
                 content += read_exactly(descriptor, entry.stat.size + 1 - len(content))
         if len(content) != entry.stat.size:
             raise changed_while_read(entry)
+        if len(content) < min(PIECE, self.bytes_to_keep):
+            self._kept[entry] = content
+            self.bytes_to_keep -= len(content)
         return content
 
     def read(self, path: bytes) -> bytes | None:

@@ -24,7 +24,7 @@ from pyvcs.worktree.held_files import base_file
 from pyvcs.worktree.ignore_rules import Ignore, local_excludes
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.unwanted_files import new_secrets
-from pyvcs.worktree.worktree import WorktreeEntry
+from pyvcs.worktree.worktree import Worktree, WorktreeEntry
 
 type Contents = Mapping[bytes, WorktreeEntry | File | bytes | None]
 """What to record, by path: a file of the working tree, other content, or None for a deletion."""
@@ -70,14 +70,13 @@ def check_no_filtered_text(replica: Replica, changes: Collection[ChangedFile]) -
             raise Refused(f"a text that a filter has removed is back in {names}", hint=HOW_TO_GO_ON)
 
 
-def check_no_markers_left(replica: Replica, contents: Contents) -> None:
+def check_no_markers_left(replica: Replica, contents: Contents, worktree: Worktree) -> None:
     """Raise Refused if the content to record for a file still has its conflict markers."""
-    worktree = functools.cache(lambda: replica.worktree)  # A bare repository has none.
     for path, content in contents.items():
         if isinstance(content, bytes):
             check_no_markers(replica, path, content)
         elif isinstance(content, WorktreeEntry):
-            check_no_markers_on_disk(replica, worktree(), content)
+            check_no_markers_on_disk(replica, worktree, content)
 
 
 def check_not_stale(replica: Replica, contents: Contents, confirmed: Collection[bytes]) -> None:
