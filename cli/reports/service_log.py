@@ -27,9 +27,7 @@ from pyvcs.ext.watch.reporter import with_hint
 from pyvcs.find_replica import find_replica
 from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.objects.progress import Warn
-from pyvcs.operations.status import removed_by_syncs
 from pyvcs.paths.path_text import path_text, some_of
-from pyvcs.queries.branches import head, list_branches
 from pyvcs.refs.operation_log import FileChanges
 from pyvcs.replica import Replica
 from pyvcs.sync.peer.peers import PeerStore
@@ -103,8 +101,8 @@ class AttentionLog:
         """Return what needs attention now. It is only computed again if the refs have changed."""
         try:
             replica = opened or find_replica(self._folder, search=False)
-            refs = (head(replica), list_branches(replica), removed_by_syncs(replica))
-            lines = self._polled if refs == self._refs else attention_lines(replica.refreshed())
+            with replica.refs_snapshot() as refs:
+                lines = self._polled if refs == self._refs else attention_lines(replica.refreshed())
         except (PyvcsError, OSError) as error:
             self._refs = None
             return [str(error)]

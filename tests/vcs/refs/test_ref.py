@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from hypothesis import given
@@ -14,6 +15,8 @@ from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import MAX_DELETED, Position, Ref, Refs, check_ref_name
 from pyvcs.refs.ref_codec import add_checksum, decode_refs, encode_refs, remove_checksum
 from pyvcs.refs.ref_store import RefStore
+from pyvcs.replica import Replica
+from pyvcs.transaction import transaction
 
 OIDS = [Oid(bytes([number]) * 32) for number in range(5)]
 
@@ -196,3 +199,24 @@ def test_refs_that_did_not_move_are_decoded_once_and_moves_by_others_are_seen() 
     assert ours.read() == moved != first
     with pytest.raises(StaleRefs):
         ours.swap(first, Refs(Position("mine")), command="switch", now_ms=2)
+
+
+def test_a_snapshot_hides_no_move_from_the_lock_or_from_another_thread() -> None:
+    ours = Replica.in_memory()
+    theirs = RefStore(ours.backend)
+
+    def switch(branch: str) -> Refs:
+        return theirs.swap(theirs.read(), Refs(Position(branch)), command="switch", now_ms=1)
+
+    with ours.refs_snapshot() as first, ThreadPoolExecutor() as other_thread:
+        moved = switch("a")
+        assert ours.refs == first != moved
+        assert other_thread.submit(lambda: ours.refs).result() == moved
+        with transaction(ours, "switch") as tx:
+            assert ours.refs == moved
+            with ours.refs_snapshot():
+                assert tx.commit(Refs(Position("b")), "switch") == ours.refs
+        assert switch("c") == ours.refs
+    with ours.refs_snapshot():
+        moved = switch("d")
+    assert ours.refs == moved
