@@ -102,6 +102,28 @@ def test_a_closure_of_many_small_objects_is_copied(
 
 
 @pytest.mark.slow
+def test_a_large_closure_waits_until_the_small_ones_after_it_are_large(
+    request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    team = Team(1)
+    there = team.replicas[0]
+    team.commit(0, {f"many/{number}": b"%d" % number for number in range(30)})
+    collect(there)
+    [large] = there.store.packs.values()
+    team.commit(0, {"new": b"0"})
+    there.repacker.merge(there.store.packs.keys() - {large.key})
+    request.getfixturevalue("copied_packs")
+    monkeypatch.setattr("pyvcs.objects.store.repack.MIN_COPIED_BYTES", len(TEXT))
+    monkeypatch.setattr("pyvcs.objects.store.repack.MIN_COPIED_OBJECTS", len(large.index))
+    team.commit(0, {"new": TEXT})
+    assert [pack is large for pack in chain_of(there)] == [True, False]
+    with counted_calls() as calls:
+        team.commit(0, {"new": b"1"})
+    assert calls["add_closure"] == 2
+    assert chain_of(there) == list(there.store.packs.values())
+
+
+@pytest.mark.slow
 @pytest.mark.xfail(
     raises=AssertionError,
     strict=True,

@@ -27,7 +27,13 @@ from pyvcs.objects.packs.pack_index import PackOrder
 from pyvcs.objects.progress import Progress
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import MANY_PACKS
-from pyvcs.objects.store.repack import in_closures, merge_packs, packs_out_of_order, packs_to_merge
+from pyvcs.objects.store.repack import (
+    in_closures,
+    merge_packs,
+    packs_out_of_order,
+    packs_to_merge,
+    up_to_last_large,
+)
 
 MAX_MERGED_OBJECTS = 100_000
 """A pack with more objects isn't merged because of its size, as with git's gc.bigPackThreshold.
@@ -51,6 +57,11 @@ class Repacker:
         sizes = {key: len(pack.index) for key, pack in packs.items()}
         mergeable = {key: size for key, size in sizes.items() if size <= MAX_MERGED_OBJECTS}
         small = packs_to_merge(mergeable, max_packs=MANY_PACKS)
+        if small and (chain := self._chain()) != (large := up_to_last_large(chain)):
+            # Large packs wait until the chain ends in one. Otherwise one command would pay for both
+            # a copy and a sort, and the small closures would be copied before they compress well.
+            rest = {key: size for key, size in mergeable.items() if packs[key] not in large}
+            small = packs_to_merge(rest, max_packs=0)
         inflated = [key for key, pack in packs.items() if pack.index.order == PackOrder.INFLATED]
         self.merge({*small, *inflated}, may_copy=set(small).difference(inflated))
 
@@ -69,8 +80,7 @@ class Repacker:
         """Merge some packs into one that continues the chain. For `may_copy`, see `merge_packs`."""
         if not keys:
             return
-        # The closure that a clone has received also has tags among its heads.
-        chain = closures_within(self.store, self.history, {*self.heads, *self.tags})
+        chain = self._chain()
         staying = _start_without(chain, keys)
         merge_packs(
             self.store,
@@ -80,6 +90,10 @@ class Repacker:
             may_copy=list(takewhile(lambda pack: pack.key in may_copy, chain[len(staying) :])),
             progress=self.progress,
         )
+
+    def _chain(self) -> list[PackReader]:
+        # The closure that a clone has received also has tags among its heads.
+        return closures_within(self.store, self.history, {*self.heads, *self.tags})
 
     def _are_heads_covered(self) -> bool:
         chain = closures_within(self.store, self.history, self.heads)
