@@ -25,15 +25,9 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.pack import PackReader
 from pyvcs.objects.packs.pack_index import PackOrder
 from pyvcs.objects.progress import Progress
+from pyvcs.objects.store import repack
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import MANY_PACKS
-from pyvcs.objects.store.repack import (
-    in_closures,
-    merge_packs,
-    packs_out_of_order,
-    packs_to_merge,
-    up_to_last_large,
-)
 
 MAX_MERGED_OBJECTS = 100_000
 """A pack with more objects isn't merged because of its size, as with git's gc.bigPackThreshold.
@@ -56,18 +50,18 @@ class Repacker:
         packs = self.store.packs
         sizes = {key: len(pack.index) for key, pack in packs.items()}
         mergeable = {key: size for key, size in sizes.items() if size <= MAX_MERGED_OBJECTS}
-        small = packs_to_merge(mergeable, max_packs=MANY_PACKS)
-        if small and (chain := self._chain()) != (large := up_to_last_large(chain)):
+        small = repack.packs_to_merge(mergeable, max_packs=MANY_PACKS)
+        if small and (chain := self._chain()) != (large := repack.up_to_last_large(chain)):
             # Large packs wait until the chain ends in one. Otherwise one command would pay for both
             # a copy and a sort, and the small closures would be copied before they compress well.
             rest = {key: size for key, size in mergeable.items() if packs[key] not in large}
-            small = packs_to_merge(rest, max_packs=0)
+            small = repack.packs_to_merge(rest, max_packs=0)
         inflated = [key for key, pack in packs.items() if pack.index.order == PackOrder.INFLATED]
         self.merge({*small, *inflated}, may_copy=set(small).difference(inflated))
 
     def repack(self) -> None:
         """Merge as few packs as needed, so that all are sorted, and closures cover the heads."""
-        keys = packs_out_of_order(self.store)
+        keys = repack.packs_out_of_order(self.store)
         chain = _start_without(closures_within(self.store, self.history, self.heads), keys)
         if self.heads:
             keys = [key for key, pack in self.store.packs.items() if pack not in chain]
@@ -82,7 +76,7 @@ class Repacker:
             return
         chain = self._chain()
         staying = _start_without(chain, keys)
-        merge_packs(
+        repack.merge_packs(
             self.store,
             sorted(keys),
             heads=self.heads,
@@ -97,7 +91,7 @@ class Repacker:
 
     def _are_heads_covered(self) -> bool:
         chain = closures_within(self.store, self.history, self.heads)
-        return all(in_closures(chain, head) for head in self.heads)
+        return all(repack.in_closures(chain, head) for head in self.heads)
 
 
 def _start_without(chain: Sequence[PackReader], keys: Collection[str]) -> list[PackReader]:
