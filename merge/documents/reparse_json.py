@@ -17,7 +17,7 @@ from bisect import bisect_left
 from pyvcs.merge.documents.json_nodes import node_at
 from pyvcs.merge.documents.node import Layout, Member, Node, Shape
 from pyvcs.merge.documents.reparse import end_of_equal
-from pyvcs.merge.json.parse_json import check_nesting, parse_at
+from pyvcs.merge.json.parse_json import parse_at
 from pyvcs.merge.json.value import Json
 
 MIN_REUSED = 4_000
@@ -36,9 +36,8 @@ _BLANKS = re.compile(r"[ \t\r\n]*+")
 def reparse_json(text: str, old: Node) -> Node | None:
     """Parse a text, with the unchanged members of `old`. Return None if it is invalid."""
     try:
-        check_nesting(text.encode())
         node = _read_value(text, _skip(text, 0), old, path=())
-    except ValueError:
+    except ValueError, RecursionError:  # `parse_value` finds out what is wrong.
         return None
     return node if _skip(text, node.end) == len(text) else None
 

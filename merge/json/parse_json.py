@@ -102,8 +102,8 @@ def _decode(text: str, content: bytes) -> Json:
 def parse_at(text: str, start: int, path: tuple[str, ...]) -> tuple[Json, int]:
     """Return the value that starts at a position, and its end. Raises ValueError if it is invalid.
 
-    The text must have passed `check_nesting`. The keys above the value, its `path`, count towards
-    the limits.
+    The keys above the value, its `path`, count towards the limits. After a RecursionError, only
+    `check_nesting` can tell whether the text is to blame.
     """
     value, end = _DECODER.raw_decode(text, start)
     check_depth(value, path)

@@ -96,6 +96,15 @@ def test_another_version_changes_no_value_position_or_error(min_reused: int, see
             value = edited(edited(value, rng), rng)
 
 
+@pytest.mark.parametrize("depth", [MAX_DEPTH - 2, MAX_DEPTH - 1])
+def test_the_levels_above_a_new_part_count_towards_the_limit(depth: int) -> None:
+    text = json.dumps({"a": ["x" * 5_000, 0]})
+    new = text.replace("0", "[" * depth + "]" * depth)
+    found = outcome(new, JSON.read(text.encode()))
+    assert found == outcome(new, None)
+    assert ("nested deeper" in found) == (depth + 2 > MAX_DEPTH)
+
+
 @pytest.mark.slow
 def test_a_merge_parses_unchanged_records_once() -> None:
     def text(*changed: int) -> bytes:

@@ -39,9 +39,10 @@ def assert_reads_what_is_stored(repository) -> None:
 
 
 @pytest.mark.slow
-def test_a_program_may_change_what_it_has_read_or_saved() -> None:
+@pytest.mark.parametrize("count", [30, 300], ids=["parsed as a whole", "parsed in parts"])
+def test_a_program_may_change_what_it_has_read_or_saved(count) -> None:
     repository = Repository.in_memory()
-    first = save(repository, drawing())
+    first = save(repository, drawing(count))
     for index in range(3):
         value = repository.read_json("a.json", at=first)
         value["shapes"][index]["at"] = [{"x": index}]
