@@ -6,7 +6,7 @@ Idea.        Most of a document is the same in all its versions, but a program p
 Invariant.   A value is only ever replaced by an identical one. Its arguments are never changed.
 Cost.        Linear in the model, times its depth. So the other value needn't be checked first: it
              may have a cycle, or repeat an object a billion times.
-Not handled. Items of a list that have another index from both ends, and the parts of an edited
+Not handled. Items of a list between two larger insertions or deletions, and the parts of an edited
              item. They stay separate objects, which only costs time.
 """
 
@@ -51,17 +51,16 @@ def _are_versions(model: Any, value: Any) -> bool:
 
 
 def _share_items(model: list[Any], value: list[Any]) -> list[Any]:
-    """Pair the items by their index. After the last identical pair, count it from the end."""
+    """Look for each item in line with the last pair, one step off, and in line with the end."""
     items = value.copy()
-    start = 0
-    for index, (old, item) in enumerate(zip(model, value, strict=False)):
-        if _is_identical(old, item):
-            items[index] = old
-            start = index + 1
-    if len(items) != len(model):
-        for index in range(start - min(len(items), len(model)), 0):
-            if _is_identical(model[index], items[index]):
-                items[index] = model[index]
+    shift = first_unused = 0
+    size = len(model)
+    for index, item in enumerate(value):
+        for guess in shift, shift + 1, shift - 1, size - len(value):
+            old = index + guess
+            if first_unused <= old < size and _is_identical(model[old], item):
+                items[index], shift, first_unused = model[old], guess, old + 1
+                break
     return items
 
 

@@ -102,7 +102,7 @@ def name_items(
         our_matches = _with_namesakes(our_matches, base, ours, rule, keys)
         their_matches = _with_namesakes(their_matches, base, theirs, rule, keys)
     has_repeats = any(_has_repeats(version, keys) for version in (base, ours, theirs))
-    if not has_repeats:
+    if not has_repeats and (our_matches.replaced or their_matches.replaced):
         our_matches, their_matches = (
             _without_twins(our_matches, ours, _added_once(theirs, their_matches, keys), keys),
             _without_twins(their_matches, theirs, _added_once(ours, our_matches, keys), keys),
@@ -248,7 +248,9 @@ def _match_side(
         return {
             new: old
             for new, old in pairs.items()
-            if old in declared or not have_different_ids(base.items[old], side.items[new], keys)
+            if base.items[old] is side.items[new]
+            or old in declared
+            or not have_different_ids(base.items[old], side.items[new], keys)
         }
 
     pairs = matches.replaced | match_renamed(base, side, keys, matches.same | matches.replaced)

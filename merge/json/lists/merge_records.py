@@ -62,7 +62,8 @@ def merge_records(merge: ValueMerge, path: Path, lists: Lists) -> list[Json] | N
 
 def _loses_a_move(merge: ValueMerge, matching: Matching, rule: ValueRule) -> bool:
     """Return whether the move of a record loses against its deletion, or against other moves."""
-    if not rule.has_positions or merge.rules.ignores_moves(rule):
+    may_have_moves = rule.has_positions and matching.naming.may_have_ties
+    if not may_have_moves or merge.rules.ignores_moves(rule):
         return False
     order = matching.order
     if not moved_and_deleted(matching.versions).issubset(order.items):

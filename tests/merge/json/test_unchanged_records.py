@@ -11,6 +11,7 @@ import pytest
 
 from pyvcs.errors import InvalidValue
 from pyvcs.merge import ABSENT, merge_json
+from pyvcs.merge.json.shared_parts import share_parts
 from support.counted_work import at_most_steps, counted_calls
 
 SIZE = 200
@@ -30,6 +31,17 @@ def test_an_unchanged_record_is_compared_only_once() -> None:
     with counted_calls() as calls:
         merge_json(**lists)
     assert calls["written_alike"] < 2.25 * SIZE  # once for base, and once for theirs
+
+
+@pytest.mark.parametrize(
+    "side", ["bcdefx", "xabcde", "abdefx", "abxdef", "bacdef", "def", "xyabcdef", "aabcdef"]
+)
+def test_the_unchanged_items_of_a_shifted_list_are_shared_once(side: str) -> None:
+    model, value = [[name] for name in "abcdef"], [[name] for name in side]
+    shared = share_parts(model, value)
+    assert shared == value
+    assert len(set(map(id, shared))) == len(side)
+    assert all(any(item is old for item in shared) for old in model[3:5])
 
 
 @pytest.mark.parametrize("side", ["ours", "theirs"])
