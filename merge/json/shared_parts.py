@@ -53,8 +53,7 @@ def _are_versions(model: Any, value: Any) -> bool:
 def _share_items(model: list[Any], value: list[Any]) -> list[Any]:
     """Look for each item in line with the last pair, one step off, and in line with the end."""
     items = value.copy()
-    shift = first_unused = 0
-    size = len(model)
+    shift, first_unused, size = 0, 0, len(model)
     for index, item in enumerate(value):
         for guess in shift, shift + 1, shift - 1, size - len(value):
             old = index + guess

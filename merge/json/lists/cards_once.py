@@ -16,7 +16,7 @@ from collections.abc import Hashable, Iterator, Mapping
 from typing import Any, NamedTuple
 
 from pyvcs.merge.json.equality import ValueKeys
-from pyvcs.merge.json.items.match_items import PERMANENT_IDS, is_counted, permanent_ids
+from pyvcs.merge.json.items.match_items import PERMANENT_IDS, can_be_id, is_counted, permanent_ids
 from pyvcs.merge.json.lists.doubled_items import is_copy
 from pyvcs.merge.json.lists.moved_items import with_values
 from pyvcs.merge.json.pointer import join_pointer, resolve_pointer
@@ -60,9 +60,11 @@ def cards_of(value: SideValue, keys: ValueKeys) -> Iterator[Card]:
 
 def name_of_card(item: SideValue, keys: ValueKeys) -> Hashable:
     """Return the highest-ranking id of a record, with its field; None if it has none."""
-    if not isinstance(item, dict) or item.keys().isdisjoint(PERMANENT_IDS):
-        return None
-    return next(iter(permanent_ids(item, keys).items()), None)
+    if isinstance(item, dict):
+        for field in PERMANENT_IDS:
+            if field in item and can_be_id(item[field]):
+                return field, keys.of(item[field])
+    return None
 
 
 def count_cards(value: SideValue, keys: ValueKeys) -> Counter[Hashable]:

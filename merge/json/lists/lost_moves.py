@@ -34,7 +34,8 @@ type _Lists = Sequence[Sequence[Json]]
 
 def with_moves(merge: ValueMerge, path: Path, lists: _Lists, naming: ItemNames) -> ItemNames:
     """Return a naming that knows which items one side has moved, and the other has deleted."""
-    naming = replace(naming, has_free_moves=merge.rules.has_virtual_base)
+    if merge.rules.has_virtual_base:
+        naming = replace(naming, has_free_moves=True)
     if not naming.may_have_ties:  # No side has moved anything.
         return naming
     versions = _by_name(naming.names, lists)
