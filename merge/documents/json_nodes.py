@@ -26,6 +26,9 @@ _make_scanner: Any = scanner.make_scanner
 _scan: Final = _make_scanner(JSONDecoder(parse_int=len, parse_float=len, object_hook=len))
 """Finds the end of a value. With `len`, it calls no Python code, and keeps no objects."""
 
+_MIN_KEPT = 1_000
+"""The layout of a shorter container is soon found again, and may need more memory than its text."""
+
 
 def node_at(text: str, value: Json, start: int, end: int, plain: str | None = None) -> Node:
     """Return a value with its position. If the text has comments, `plain` has blanks for them."""
@@ -34,7 +37,7 @@ def node_at(text: str, value: Json, start: int, end: int, plain: str | None = No
 
 
 class _LazyLayout:
-    """The content of a container. It is scanned at most once, for all versions that share it."""
+    """The content of a container. A large one is scanned once, for all versions that share it."""
 
     __slots__ = ("_layout", "_plain")
 
@@ -43,8 +46,10 @@ class _LazyLayout:
         self._layout: Layout | None = None
 
     def __call__(self, container: Node) -> Layout:
-        self._layout = self._layout or _layout(self._plain, container)
-        return self._layout
+        layout = self._layout or _layout(self._plain, container)
+        if container.end - container.start >= _MIN_KEPT:
+            self._layout = layout
+        return layout
 
 
 def _layout(plain: str | None, container: Node) -> Layout:

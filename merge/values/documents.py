@@ -13,7 +13,9 @@ import re
 import sys
 from collections import Counter, defaultdict
 from collections.abc import Collection, Hashable, Iterator, Sequence
-from functools import cache
+from copy import copy
+from functools import cache, lru_cache
+from itertools import count, pairwise
 from typing import Any, NamedTuple
 
 from pyvcs.errors import CannotWrite, InvalidDocument, Usage
@@ -26,8 +28,9 @@ from pyvcs.merge.json.equality import ValueKeys, equal_values, identical_values
 from pyvcs.merge.json.items.match_items import match_lists
 from pyvcs.merge.json.json_diff import renamed_members
 from pyvcs.merge.json.pointer import is_index, join_pointer
-from pyvcs.merge.json.value import ABSENT, Json, SideValue, members_of
+from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.json.value_rules import FileRules, Path
+from pyvcs.merge.json.write_json import dump_json
 from pyvcs.merge.sequence.matching import longest_increasing
 from pyvcs.merge.sequence.pairs import aligned
 from pyvcs.merge.values.change import Change
@@ -38,6 +41,9 @@ from pyvcs.merge.values.selector import Selector, fits, is_pattern, on_one_line,
 
 type _Step = Any
 """A key or an index, or None in a version that lacks the member."""
+
+_MAX_CONTAINERS = 256
+"""For how many containers we keep the rule and the positions, which may outweigh their values."""
 
 
 class _Slot:
@@ -141,7 +147,8 @@ class DocumentComparison:
         self._selectors, self._is_reversed = selectors, is_reversed
         # Only JSON has no quotes that change the type of a value for some loaders.
         self._sees_text = bool(selectors and old and new and new.format.name not in JSON_FORMATS)
-        self._members_in = cache(self._find_members)
+        self._rule_for = lru_cache(_MAX_CONTAINERS)(rules.rule_for)
+        self._members_in = lru_cache(_MAX_CONTAINERS)(self._find_members)
         before, after = (each.value if each else ABSENT for each in (old, new))
         self._root = _Slot(None, None, None, before, after)
         self._has_far_moves = False
@@ -159,6 +166,8 @@ class DocumentComparison:
         new: Any = kind() if slot.after is ABSENT else slot.after
         if not (isinstance(old, kind) and isinstance(new, kind)):
             return []
+        if kind is dict and old.keys() == new.keys():
+            return [_Slot(slot, key, key, old[key], value) for key, value in new.items()]
         stayed, moved = self._match_keys(old, new) if kind is dict else self._match_items(slot)
         steps = (each if kind is dict else range(len(each)) for each in (old, new))
         members = [
@@ -173,7 +182,7 @@ class DocumentComparison:
 
     def _match_keys(self, old: Any, new: Any) -> tuple[dict[_Step, _Step], dict[_Step, _Step]]:
         """Return the old keys of the members that have stayed, and of those that were renamed."""
-        renamed = renamed_members(old, new, self._keys) if old.keys() != new.keys() else {}
+        renamed = renamed_members(old, new, self._keys)
         if self._selectors:  # `debug: true` hasn't become `cache: true`.
             renamed = {key: was for key, was in renamed.items() if _is_telling(new[key])}
         return {key: key for key in new if key in old}, renamed
@@ -188,7 +197,7 @@ class DocumentComparison:
         into_items = [s.steps[n + 1 :] for s in self._selectors for n in depths if s.steps[n:]]
         if into_items and any(isinstance(item, dict | list) for item in (*old, *new)):
             fields = {steps[0] for steps in into_items if steps} - {"*"}
-            slot.matches = match_listed_records(old, new, rule, fields, self._keys)
+            slot.matches = match_listed_records(old, new, rule, fields)
             moved = dict(slot.matches.pairs)
         else:
             moved = match_lists(old, new, self._keys, rule.identity)
@@ -215,8 +224,8 @@ class DocumentComparison:
         """Return the members of a container in the text, and the index of each step among them."""
         node = self._node(slot, is_old=is_old)
         assert isinstance(node.value, dict | list)
-        indexes = {step: index for index, (step, _) in enumerate(members_of(node.value))}
-        return node.members, indexes
+        steps = node.value if isinstance(node.value, dict) else range(len(node.value))
+        return node.members, dict(zip(steps, count()))
 
     def _texts(self, slot: _Slot) -> tuple[str, str]:
         old, new = self._node(slot, is_old=True), self._node(slot, is_old=False)
@@ -299,6 +308,8 @@ class DocumentComparison:
         members = self._members(slot) if self._has_far_moves or not slot.is_lone else []
         if not only_moves and (slot.is_lone or not members):
             yield slot
+        if not (members := [each for each in members if each.origin or not self._is_same(each)]):
+            return
         only_moves = only_moves or slot.is_lone
         # This is the order of a JSON Patch: removals from the end, moves, additions, and edits.
         removed = [each for each in members if each.is_lone and each.after is ABSENT]
@@ -310,9 +321,9 @@ class DocumentComparison:
                 yield from self._changed(member, only_moves=only_moves and not member.origin)
 
     def _record(self, slot: _Slot) -> dict[str, Json]:
-        if not slot.is_item or not isinstance(slot.value, dict):
+        if not isinstance(value := slot.value, dict) or not slot.is_item:
             return {}
-        return record_identity(slot.value, self._rules.rule_for(slot.path[:-1]).identity)
+        return record_identity(value, self._rule_for(slot.path[:-1]).identity)
 
     def _fitting(
         self, slot: _Slot, steps: Sequence[str]
@@ -439,8 +450,9 @@ class DocumentComparison:
             if top.origin and not (top.is_item and top.origin.parent is top.parent):
                 slots.insert(0, top.origin)
             for slot in slots:
-                change = self._change(slot)._replace(is_wider=bool(lone), is_optional=is_optional)
-                found[slot] = change._replace(is_guess=is_guess)
+                found[slot] = self._change(slot)._replace(
+                    is_wider=bool(lone), is_optional=is_optional, is_guess=is_guess
+                )
         return list(found.values())
 
     def earlier(self, selector: Selector) -> Selector | None:
@@ -478,18 +490,20 @@ class DocumentComparison:
 
     def without(self, changes: Collection[Change]) -> bytes:
         """Return the later version without some changes. A scalar gets its old text back."""
-        document, undone = self._new, {change.place for change in changes}
+        places = dict.fromkeys(change.place for change in changes)
+        document, undone = self._new, set(places)
         if document is None:
             raise CannotWrite("the file is gone")
-        kept = self._kept(undone)
-        value = kept.value()
-        scalars = {slot for slot in undone if slot.is_scalar}
+        scalars = [slot for slot in places if slot.is_scalar]  # in order, to scan each record once
         try:
-            document = self._with_old_texts(document, scalars, value if scalars == undone else None)
+            document = self._with_old_texts(document, scalars)
+            if len(scalars) == len(undone):
+                return document.content
         except CannotWrite, InvalidDocument:  # For example, the text needs another indentation.
             if any(change.spellings for change in changes):
                 raise CannotWrite("an old spelling doesn't fit there any more") from None
-        if identical_values(document.value, value):
+        kept = self._kept(undone)
+        if identical_values(document.value, value := kept.value()):
             return document.content
         olds = [self._old] if self._old else []
         written = replace_value(document, value, [old.content for old in olds], parsed=olds)
@@ -531,15 +545,23 @@ class DocumentComparison:
             start = self._member(slot.parent, is_old=False).label_end if slot.parent.parent else 0
         return self._new.text[start : members[index].end]
 
-    def _with_old_texts(self, document: Document, slots: set[_Slot], value: Json) -> Document:
-        if not slots:
+    def _with_old_texts(self, document: Document, slots: list[_Slot]) -> Document:
+        if not (slots and self._old):
             return document
-        parts = []
+        is_json, has_escapes = document.format.name in JSON_FORMATS, "\\" in self._old.text
+        parts, values = [], dict[_Slot, Any]()
         for slot in slots:
-            old, new = self._node(slot, is_old=True), self._node(slot, is_old=False)
-            parts.append(EditedPart(new.start, new.end, old.text[old.start : old.end], old.value))
+            values[slot], new = slot.before, self._node(slot, is_old=False)
+            # Only escapes give a scalar of JSON a second spelling, since a `Number` has its own.
+            is_known = is_json and not (has_escapes and isinstance(slot.before, str))
+            text = dump_json(values[slot]).decode() if is_known else self._texts(slot)[0]
+            parts.append(EditedPart(new.start, new.end, text, values[slot]))
+            for inner, outer in pairwise(slot.upwards()):
+                if outer not in values:
+                    values[outer] = copy(outer.after)
+                values[outer][inner.new] = values[inner]
         parts.sort(key=lambda part: part.start)
-        return with_parts(document, parts, self._kept(slots).value() if value is None else value)
+        return with_parts(document, parts, values[self._root])
 
     def _kept(self, undone: set[_Slot]) -> _Kept:
         """Return what the later version consists of without some changes."""

@@ -17,9 +17,10 @@ from pyvcs.merge.values.selector import fits
 
 
 def match_listed_records(
-    old: list[Json], new: list[Json], rule: ValueRule, steps: Collection[str], keys: ValueKeys
+    old: list[Json], new: list[Json], rule: ValueRule, steps: Collection[str]
 ) -> Matches:
     """Match two versions of a list, in whose items the fields that fit `steps` are selected."""
+    keys = ValueKeys()
     versions = [list(map(_fields_of, items)) for items in (old, new)]
     names = sorted(set[str]().union(*versions[0], *versions[1]))
     selected = [name for name in names if any(fits(step, name) for step in steps)]

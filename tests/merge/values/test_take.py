@@ -11,6 +11,7 @@ from pyvcs.errors import InvalidDocument, PathUnknown, Refused, Usage
 from pyvcs.merge.json.value_rules import NO_RULES
 from pyvcs.merge.rules.rules_file import rules_from
 from pyvcs.merge.values.compare import Selection, compare
+from support.counted_work import counted_calls
 from support.sample_sizes import sweep
 
 
@@ -227,6 +228,30 @@ def test_values_that_a_rule_ties_together_must_all_be_selected() -> None:
 )
 def test_a_value_gets_its_old_text(name, old, new, pointer, wanted) -> None:
     assert restored(name, old, new, pointer) == wanted
+
+
+@pytest.mark.parametrize(
+    "scalar",
+    [
+        *["-0", "1e2", "1.0", "0.10", "12345678901234567890", "true", "null"],
+        *['"é/\x7f\u2028😀"', r'"\u00e9\/"', r'"\u000a"'],
+    ],
+)
+def test_each_record_gets_the_old_spelling_of_a_json_scalar(scalar) -> None:
+    def text(value, note):
+        records = (f'{{"id": {n}, "a": {{"v": {value}}}, "note": {note}}}' for n in range(3))
+        return f"[{', '.join(records)}]".encode()
+
+    assert restored("t.json", text(scalar, 1), text(7, 2), "/*/a/v") == text(scalar, 2)
+
+
+@pytest.mark.slow
+def test_a_field_of_all_records_costs_one_scan_of_each_and_no_parse() -> None:
+    old, new = ([{"id": n, "a": value, "b": value} for n in range(300)] for value in (1, 2))
+    with counted_calls() as calls:
+        assert restored_json(old, new, "/*/*") == old
+    assert calls["_layout"] < 310
+    assert calls["parse_value"] <= 3
 
 
 @pytest.mark.parametrize(
