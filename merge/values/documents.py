@@ -166,7 +166,7 @@ class DocumentComparison:
         new: Any = kind() if slot.after is ABSENT else slot.after
         if not (isinstance(old, kind) and isinstance(new, kind)):
             return []
-        if kind is dict and old.keys() == new.keys():
+        if isinstance(old, dict) and isinstance(new, dict) and old.keys() == new.keys():
             return [_Slot(slot, key, key, old[key], value) for key, value in new.items()]
         stayed, moved = self._match_keys(old, new) if kind is dict else self._match_items(slot)
         steps = (each if kind is dict else range(len(each)) for each in (old, new))
