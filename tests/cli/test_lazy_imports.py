@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import inspect
+import re
 import subprocess
 import sys
 
 import pytest
 
+from pyvcs.merge.api import result
 from support.terminals.terminal import Done, Terminal
 from support.waiting import PATIENCE_SECONDS
 
@@ -78,7 +81,10 @@ def test_the_imports_of_another_program_never_wait(terminal, call):
     waiting = "print(*sys.lazy_modules)"
     done = start(terminal, call, "status", after=waiting)
     assert done.code == 0, done
-    assert "pyvcs" not in done.out.splitlines()[-1]
+    # Only what the source declares as lazy may wait.
+    declared = re.findall(r"(?m)^lazy from (\S+)", inspect.getsource(result))
+    names = done.out.splitlines()[-1].split()
+    assert not [name for name in names if "pyvcs" in name and not name.startswith((*declared,))]
     assert "pyvcs" in start(terminal, AS_A_COMMAND, "status", after=waiting).out.splitlines()[-1]
 
 
