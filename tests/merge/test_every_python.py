@@ -15,10 +15,10 @@ import pytest
 
 OLDEST = 14
 """It can run the engine, and stands in for later Pythons, which will have other Unicode tables."""
-MERGES = Path(__file__).parents[1] / "support" / "awkward_merges.py"
+SUPPORT = Path(__file__).parents[1] / "support"
 START = (
     "import runpy, site, sys; site.addsitedir(sys.argv[1]);"
-    "runpy.run_path(sys.argv[2], run_name='__main__')"
+    "bridge = runpy.run_path(sys.argv[2]); runpy.run_path(sys.argv[3], run_name='__main__')"
 )
 
 
@@ -44,7 +44,8 @@ def other_pythons() -> dict[str, str]:
 def merges_of(python: str) -> dict[str, str]:
     """Return the hashes of all merges under a Python, with the packages of this one."""
     packages = sysconfig.get_paths()["purelib"]
-    command = [python, "-B", "-c", START, packages, str(MERGES)]
+    scripts = SUPPORT / "python314.py", SUPPORT / "awkward_merges.py"
+    command = [python, "-B", "-c", START, packages, *scripts]
     return dict(json.loads(subprocess.run(command, capture_output=True, check=True).stdout))
 
 

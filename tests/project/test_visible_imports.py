@@ -22,7 +22,7 @@ def source_files() -> list[Path]:
 @pytest.mark.slow
 def test_only_the_lists_of_commands_and_public_names_load_a_module_by_a_string() -> None:
     loaders = {path for path in source_files() if LOADS_BY_NAME.search(path.read_text("utf-8"))}
-    assert loaders == {ROOT / "cli/parser/groups.py", ROOT / "vcs/lazy/lazy_names.py"}
+    assert loaders == {ROOT / "cli/parser/groups.py"}
 
 
 def test_every_folder_is_a_package_because_the_linter_skips_others() -> None:

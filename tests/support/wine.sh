@@ -18,7 +18,7 @@ home=$checkout/build/windows
 python=$home/python
 # pyvcs needs 3.15, but CI finds no build of it for Windows on conda-forge.
 version=${WINDOWS_PYTHON:-3.14}
-customize=$checkout/tests/support/wine_sitecustomize.py
+customize=("$checkout"/tests/support/{python314,wine_sitecustomize}.py)
 
 # Not in the checkout: it has a symlink to /, which the builder of the site would follow for ever.
 export WINEPREFIX=${WINEPREFIX:-/tmp/pyvcs-wine-$UID} WINEDEBUG=-all LC_ALL=C.UTF-8
@@ -50,7 +50,7 @@ install_python() {
   printf 'LIBRARY bcryptprimitives.dll\nEXPORTS\nProcessPrng = advapi32.SystemFunction036\n' \
     >"$home/random.def"
   ld -m i386pep --shared --entry 0 --output "$python/bcryptprimitives.dll" "$home/random.def"
-  cp "$customize" "$python/Lib/sitecustomize.py"
+  cat "${customize[@]}" >"$python/Lib/sitecustomize.py"
 }
 
 # uv picks the wheels for Windows from outside. Only pip inside makes pyvcs.exe and pytest.exe.
@@ -69,7 +69,7 @@ for program in wine micromamba ld; do
   command -v $program >/dev/null || { echo "$program is not installed" >&2; exit 1; }
 done
 start_wine
-recipe=$(echo "$version" | cat - "$0" "$customize" "$checkout/pyproject.toml" | sha256sum)
+recipe=$(echo "$version" | cat - "$0" "${customize[@]}" "$checkout/pyproject.toml" | sha256sum)
 if [ "$(cat "$home/installed" 2>/dev/null)" != "$recipe" ]; then
   echo "installing Python $version for Windows into $home" >&2
   rm -f "$home/installed"

@@ -1,4 +1,4 @@
-"""Bridge the gaps of wine 8 and of Python 3.14. wine.sh installs this as `sitecustomize`."""
+"""Bridge the gaps of wine 8. wine.sh installs this as `sitecustomize`, after python314.py."""
 
 import _winapi
 import sys
@@ -7,9 +7,3 @@ import sys
 # `shutil` and `platform` use their portable code.
 del _winapi.CopyFile2
 sys.modules["_wmi"] = None
-
-# Python 3.14 has no lazy imports, so these functions do nothing, and all modules load at once.
-if not hasattr(sys, "set_lazy_imports"):
-    sys.get_lazy_imports = lambda: "normal"
-    sys.get_lazy_imports_filter = lambda: None
-    sys.set_lazy_imports = sys.set_lazy_imports_filter = lambda _: None
