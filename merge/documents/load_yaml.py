@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 
-import yaml  # noqa: TID253 - only a command that reads YAML loads this module
+import yaml  # noqa: TID254 - only a command that reads YAML loads this module
 
 from pyvcs.errors import CannotWrite, InvalidDocument, OverLimit
 from pyvcs.merge.documents.node import Node

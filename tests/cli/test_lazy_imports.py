@@ -1,15 +1,12 @@
-"""A short command imports lazily, and nothing else does."""
+"""A short command makes all imports lazy. Elsewhere, only those that say `lazy` wait."""
 
 from __future__ import annotations
 
-import inspect
-import re
 import subprocess
 import sys
 
 import pytest
 
-from pyvcs.merge.api import result
 from support.terminals.terminal import Done, Terminal
 from support.waiting import PATIENCE_SECONDS
 
@@ -78,14 +75,34 @@ def test_status_loads_neither_completions_nor_the_encoding_of_commits(tmp_path):
     "call", [IN_A_PROGRAM, "run()", "import pyvcs; pyvcs.Repository.open('.').status()"]
 )
 def test_the_imports_of_another_program_never_wait(terminal, call):
-    waiting = "print(*sys.lazy_modules)"
-    done = start(terminal, call, "status", after=waiting)
+    change = "sys.set_lazy_imports = sys.set_lazy_imports_filter = None"
+    done = start(terminal, call, "status", before=change)
     assert done.code == 0, done
-    # Only what the source declares as lazy may wait.
-    declared = re.findall(r"(?m)^lazy from (\S+)", inspect.getsource(result))
-    names = done.out.splitlines()[-1].split()
-    assert not [name for name in names if "pyvcs" in name and not name.startswith((*declared,))]
-    assert "pyvcs" in start(terminal, AS_A_COMMAND, "status", after=waiting).out.splitlines()[-1]
+    assert start(terminal, AS_A_COMMAND, "status", before=change).code != 0
+
+
+READ_EVERY_NAME = """
+import contextlib, pyvcs, unittest.mock
+with unittest.mock.patch("pyvcs.Repository"):
+    pass
+assert isinstance(pyvcs.Repository, type)
+seen = set()
+while new := {name for name in sys.modules if name.startswith("pyvcs")} - seen:
+    seen |= new
+    for module in filter(None, map(sys.modules.get, new)):
+        for name in list(vars(module)):
+            with contextlib.suppress(ImportError):
+                getattr(module, name)
+"""
+
+
+@pytest.mark.slow
+def test_tools_for_tests_can_read_every_name_although_extras_are_missing(terminal):
+    extras = ["obstore", "cryptography", "starlette", "uvicorn", "markdown_it", "pygments"]
+    before = "\n".join([*map(without, extras), READ_EVERY_NAME])
+    done = start(terminal, "print(*seen)", "", before=before)
+    assert done.code == 0, done
+    assert "pyvcs.sync.storage.open_storage" in done.out.split()
 
 
 @pytest.mark.slow

@@ -32,12 +32,18 @@ from pyvcs.objects.backends.base import check_key
 from pyvcs.sync.storage.aws_settings import AwsSettings, read_aws_settings
 from pyvcs.sync.storage.base import FileInfo, check_size
 
+
+class _NoObstore(Refused, ImportError):
+    """Tools such as freezegun read every name of every module, and expect only an ImportError."""
+
+
 try:
     import obstore
     from obstore import exceptions
     from obstore.store import S3Store, from_url
 except ModuleNotFoundError:
-    raise Refused("object storage needs the library obstore", hint=INSTALL.format("s3")) from None
+    hint = INSTALL.format("s3")
+    raise _NoObstore("object storage needs the library obstore", hint=hint) from None
 
 if TYPE_CHECKING:
     from obstore.store import ClientConfig, ObjectStore, RetryConfig
