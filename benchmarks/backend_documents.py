@@ -1,7 +1,5 @@
 """Generate four kinds of documents that web apps store, and the edits that their users make."""
 
-from __future__ import annotations
-
 from copy import deepcopy
 from random import Random
 from string import ascii_letters

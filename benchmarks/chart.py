@@ -3,8 +3,6 @@
 A full `make bench` does this, too.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from math import ceil, floor, log10

@@ -1,7 +1,5 @@
 """Everyday commands on a large working tree, beside git, Mercurial and dulwich."""
 
-from __future__ import annotations
-
 import filecmp
 import shutil
 from collections.abc import Sequence

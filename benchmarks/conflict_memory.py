@@ -3,8 +3,6 @@
 pyvcs reads the earlier versions to find out who wrote each side, and must not keep them all.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from random import Random
 

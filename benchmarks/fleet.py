@@ -5,8 +5,6 @@ docs/guides/watch.md describes. Without a hub, they connect to each other throug
 hub, each connects only to a `pyvcs serve` over HTTP.
 """
 
-from __future__ import annotations
-
 import shlex
 import time
 from collections.abc import Callable, Iterator

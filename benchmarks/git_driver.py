@@ -1,7 +1,5 @@
 """`git merge` with pyvcs as its merge driver, beside git alone."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Clone a git repository, and push and pull single commits: beside git, and beside a pyvcs hub."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Clone and read a history that grew commit by commit, beside git."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 from random import Random

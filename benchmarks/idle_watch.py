@@ -4,8 +4,6 @@ With default settings, a watcher syncs with an unchanged folder once a minute. A
 shortens the rest between two such syncs, so that we needn't wait for it.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from measure import Row, Scale, check, cpu_ms_of_daemons, daemon, run, wait_until

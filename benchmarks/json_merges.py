@@ -5,8 +5,6 @@ record, and theirs deletes the first. Loro has recorded these edits beforehand, 
 measured. The others have to find them.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from contextlib import chdir

@@ -1,7 +1,5 @@
 """Blame each line of a large JSON file and of a large table, beside git."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator
 from pathlib import Path

@@ -3,8 +3,6 @@
 `git merge-file` only compares lines. `git-json-merge` parses the versions, as pyvcs does.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 from collections.abc import Callable

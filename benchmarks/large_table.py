@@ -1,7 +1,5 @@
 """Merge a large CSV file, beside `git merge-file` and daff."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from pathlib import Path
 from random import Random

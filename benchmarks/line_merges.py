@@ -1,7 +1,5 @@
 """Merge lines from Python with `diff3`, beside merge3. Each side edits one line in a hundred."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from random import Random
 

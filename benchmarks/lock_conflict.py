@@ -1,7 +1,5 @@
 """Merge a lock file with conflicts, look at the status, and take their side, beside git."""
 
-from __future__ import annotations
-
 import shutil
 from hashlib import sha256
 from pathlib import Path

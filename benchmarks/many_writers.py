@@ -1,7 +1,5 @@
 """Writers that all commit at the same time and then sync with a hub, beside git."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

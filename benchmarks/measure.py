@@ -1,7 +1,5 @@
 """Run programs, and record their CPU time, their peak memory and the space that they take."""
 
-from __future__ import annotations
-
 import ctypes
 import os
 import resource

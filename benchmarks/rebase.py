@@ -1,7 +1,5 @@
 """Rebase a branch of many small commits in a large working tree, beside git."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from commands import GIT, PYVCS

@@ -7,8 +7,6 @@ Syncthing keeps running, so it is compared with a running `pyvcs watch`. The sta
 is not measured. Two watchers go through a stick, and two Syncthings talk to each other directly.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager

@@ -1,7 +1,5 @@
 """Write the measurements as Markdown: first the ratios, then the conditions and all figures."""
 
-from __future__ import annotations
-
 import os
 import platform
 import shutil

@@ -1,7 +1,5 @@
 """Restore a damaged column of a large table, beside git and a script with the module `csv`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from measure import Row, Scale, check, python_program, run

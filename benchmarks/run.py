@@ -1,7 +1,5 @@
 """Run the benchmarks, and print their ratios. A full run also writes RESULTS.md and chart.svg."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Generate the files and records that the benchmarks work on. They are the same in every run."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from random import Random
 from string import ascii_lowercase

@@ -3,8 +3,6 @@
 The servers keep their repositories in MinIO, a real S3 server, which also counts their requests.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import secrets

@@ -1,7 +1,5 @@
 """Run a real sshd for each machine, on loopback. They accept only a key that was made for them."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

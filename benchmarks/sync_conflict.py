@@ -1,7 +1,5 @@
 """Sync a large YAML file in which both machines changed the same value, beside `git pull`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from random import Random
 

@@ -1,7 +1,5 @@
 """Run Syncthings that share a folder. They use only loopback, and contact no one else."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ An edit begins with the text of a request, which has the whole document, and end
 the new version. Several users edit at once, so a request is based on an older version.
 """
 
-from __future__ import annotations
-
 import json
 import sqlite3
 import tempfile

@@ -1,7 +1,5 @@
 """Merge, blame and log a JSON file of wide, nested records without ids, beside git."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from pathlib import Path

@@ -5,8 +5,6 @@ An import in a function or in a `try` block still happens at once. So if you imp
 side effect, or to see whether it is installed, do that in one of those places.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager

@@ -13,8 +13,6 @@ could control your terminal. So `write` and `info` escape control characters, an
 use `OWN_ESCAPE` until they are written. Both functions also clear the progress bar first.
 """
 
-from __future__ import annotations
-
 import codecs
 import errno
 import json
@@ -24,6 +22,8 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 from io import TextIOWrapper
 from typing import Any
+
+lazy from pyvcs.merge.json.write_json import JsonStyle, dump_json
 
 OWN_ESCAPE = "\ud800"
 """The escape character in our own colour codes, until they are written.
@@ -176,8 +176,6 @@ def write_json(value: Any, *, line: bool = False) -> None:
 
 def write_exact_json(value: Any, *, line: bool = False) -> None:
     """Print a value that contains parts of documents. Their numbers keep their spelling."""
-    from pyvcs.merge.json.write_json import JsonStyle, dump_json  # most commands read no document
-
     indented = JsonStyle(indent="  ", item_separator=",", ascii_only=True)
     style = JsonStyle(ascii_only=True) if line else indented
     write_data(dump_json(value, style).decode())

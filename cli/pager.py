@@ -1,13 +1,12 @@
 """The pager for long output, used only on a terminal."""
 
-from __future__ import annotations
-
 import os
 import signal
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager, redirect_stdout, suppress
 from io import TextIOWrapper
+lazy import subprocess
 
 from pyvcs.cli.output import is_broken_pipe
 from pyvcs.cli.session import Session
@@ -31,8 +30,6 @@ def pager(session: Session) -> Iterator[None]:
     if command is None:
         yield
         return
-    import subprocess  # slow to load, and only a terminal gets a pager
-
     # As in git. F: exit if the output fits on one screen; R: colours; X: leave it on the screen.
     environ = {"LESS": "FRX", "LV": "-c", **os.environ}
     sys.stdout.flush()

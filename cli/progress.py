@@ -1,12 +1,12 @@
 """The progress bar. It appears on a terminal after a second, and never in a pipe."""
 
-from __future__ import annotations
-
 import os
 import sys
 import threading
 import time
 from typing import Any
+
+lazy from tqdm import tqdm
 
 from pyvcs.cli.output import before_text
 from pyvcs.objects.progress import BYTES, IDLE
@@ -49,8 +49,6 @@ class ProgressBar:
 
 
 def _new_bar(step: str, done: int, total: int | None) -> Any:
-    from tqdm import tqdm  # slow to load, and a short command shows no bar
-
     tqdm.monitor_interval = 0  # no thread of its own
     tqdm.set_lock(threading.RLock())  # its default lock needs shared memory
     columns, lines = os.get_terminal_size(sys.stderr.fileno())  # 0 if the terminal doesn't say

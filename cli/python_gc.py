@@ -3,8 +3,6 @@
 A process that keeps running, such as a watcher, restores Python's default.
 """
 
-from __future__ import annotations
-
 import gc
 
 _PYTHON_DEFAULT = gc.get_threshold()

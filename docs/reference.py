@@ -4,8 +4,6 @@ It doesn't use wrapped help texts, so that the page doesn't depend on the width 
 the version of click.
 """
 
-from __future__ import annotations
-
 import inspect
 import re
 import sys

@@ -1,7 +1,5 @@
 """Type commands in a real terminal, and save the picture docs/terminal.svg."""
 
-from __future__ import annotations
-
 import io
 import os
 import pty

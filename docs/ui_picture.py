@@ -1,7 +1,5 @@
 """Take the pictures of a commit and of conflicts in `pyvcs ui`."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -12,8 +12,6 @@ This is for state without history. For documents with history and conflicts, see
 docs/guides/live.md.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sys
 import uuid

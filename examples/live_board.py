@@ -7,8 +7,6 @@ online again, all other edits merge, and one click resolves the conflict for eve
 display, you see the windows, and can continue to use them afterwards.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

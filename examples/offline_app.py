@@ -8,8 +8,6 @@ docs/guides/offline.md says how to migrate such records, and how to restore the 
 backup.
 """
 
-from __future__ import annotations
-
 import socket
 import sys
 import time

@@ -3,8 +3,6 @@
 Assumptions are never stored, and recording one changes no result.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field

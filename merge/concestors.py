@@ -13,8 +13,6 @@ r"""Merge bases: the best common ancestors of two sets of commits.
         C <- E
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Sequence
 from heapq import heapify, heappop, heappush
 

@@ -4,8 +4,6 @@ Replicas with the same number must compute identical merges. An automatic merge 
 number, so a replica can tell whether it should be able to reproduce that commit.
 """
 
-from __future__ import annotations
-
 from pyvcs.objects.commit import Commit
 
 ENGINE = 52

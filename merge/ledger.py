@@ -7,8 +7,6 @@ Cost.        Linear in the atoms.
 Not handled. A count says nothing about where an atom is. An edit in the wrong record adds up.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 
 

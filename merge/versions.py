@@ -1,7 +1,5 @@
 """The three versions of something that a merge compares."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Generic, NamedTuple, TypeVar
 

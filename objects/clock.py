@@ -18,8 +18,6 @@ Not handled. Clocks don't show whether events are concurrent. The commit graph d
 The functions are pure: they get the current time and random bytes as arguments.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Self
 

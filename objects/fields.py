@@ -4,8 +4,6 @@ Each field is `key SP value LF`. Line breaks in a value are written as `LF SP`. 
 the fields, and the rest is the text, unchanged.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable
 

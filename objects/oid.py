@@ -1,7 +1,5 @@
 """Object ids: the BLAKE3-256 hash of an object's canonical bytes."""
 
-from __future__ import annotations
-
 from typing import Self
 
 from pyvcs.errors import InvalidObject

@@ -1,7 +1,5 @@
 """Trees: the entries of a folder, sorted by name."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """Check and convert arguments from other programs. Errors name the argument and what to pass."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Awaitable, Collection, Iterable

@@ -1,13 +1,12 @@
 """Find the repository that a person or a program means by a path or an address."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from pyvcs.arguments import FilePath
 from pyvcs.errors import LocationTaken, NotARepository, Usage
 from pyvcs.replica import Replica
 from pyvcs.state.remote import Bucket, parse_remote
+lazy from pyvcs.bucket.bucket_repository import BucketReplica, create_in_bucket
 
 
 def find_replica(path: FilePath, *, search: bool = True, repair_format: bool = False) -> Replica:
@@ -38,8 +37,6 @@ def create_replica(path: FilePath, *, branch: str, bare: bool) -> Replica:
     remote = parse_remote(path) if isinstance(path, str) else None
     if not isinstance(remote, Bucket):
         return Replica.init(path, branch=branch, bare=bare)
-    from pyvcs.bucket.bucket_repository import create_in_bucket  # A folder needn't load it.
-
     return create_in_bucket(remote, branch=branch)
 
 
@@ -63,6 +60,4 @@ def open_replica(address: str) -> Replica:
     remote = parse_remote(address)
     if not isinstance(remote, Bucket):
         return Replica.open(address, search=False)
-    from pyvcs.bucket.bucket_repository import BucketReplica  # A sync over ssh needn't load it.
-
     return BucketReplica(remote)

@@ -1,7 +1,5 @@
 """The name and e-mail address of a person, such as the author of a commit or of a side."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from pyvcs.arguments import check_text, check_type

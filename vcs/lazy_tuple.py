@@ -1,7 +1,5 @@
 """A tuple whose items are computed when they are first read."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from typing import Any, overload

@@ -1,7 +1,5 @@
 """Refuse or report a change of the refs that newly breaks a rule such as `unique`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import suppress
 from functools import cache, partial

@@ -1,7 +1,5 @@
 """Give a column of a table the values that git has committed: `copy_column.py TABLE KEY COLUMN`."""
 
-from __future__ import annotations
-
 import csv
 import io
 import subprocess

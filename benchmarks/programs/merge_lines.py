@@ -3,8 +3,6 @@
 Each function imports its own library, so that a process doesn't pay for loading the other.
 """
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """`--continue`, `--skip` and `--abort`, which are the same for all commands that have them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import click

@@ -1,7 +1,5 @@
 """Continue a merge, rebase, cherry-pick or revert after you have resolved its conflict."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from pyvcs.cli.dialogs.commit_message import reworded_message
@@ -12,6 +10,8 @@ from pyvcs.conflicts.stop import new_conflicts
 from pyvcs.hooks import Hooks
 from pyvcs.queries.commit_files import read_commit
 from pyvcs.replica import Replica
+lazy from pyvcs.cli.reports.pick import report_picks
+lazy from pyvcs.operations.rewrite.resume import resume
 
 
 def resume_and_report(replica: Replica, *, quiet: bool = False) -> int:
@@ -37,10 +37,6 @@ def _pick_the_rest(replica: Replica, *, quiet: bool) -> int:
     """Go on with a cherry-pick, revert or rebase, if one is in progress. Return the exit code."""
     if replica.refs.merging is None:
         return DONE
-    # These load the merge engine, which most commits don't need.
-    from pyvcs.cli.reports.pick import report_picks
-    from pyvcs.operations.rewrite.resume import resume
-
     picks = resume(replica, partial(reworded_message, replica, Hooks(replica)))
     if quiet:
         return CONFLICTS if picks.conflicts else DONE

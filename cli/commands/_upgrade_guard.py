@@ -4,8 +4,6 @@ Many modules load only when they are needed. After an upgrade, those on the disk
 in memory. Such a mix must not run: it may crash, or mistake its own failure for a merge conflict.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Start and remove the service of `pyvcs watch --install`, and say what happened."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Sequence
 from contextlib import suppress

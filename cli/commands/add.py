@@ -1,7 +1,5 @@
 """`pyvcs add`: stage changes for the next commit."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 
@@ -13,6 +11,9 @@ from pyvcs.errors import Usage
 from pyvcs.operations.add import add
 from pyvcs.operations.steps.recording import Contents
 from pyvcs.worktree.changes import ChangedFile
+lazy from pyvcs.cli.commands.resolve import print_resolved
+lazy from pyvcs.cli.dialogs.choose_changes import choose_changes
+lazy from pyvcs.operations.take_values import chosen_values
 
 
 @click.command("add")
@@ -48,12 +49,8 @@ def add_command(
         raise Usage("use either --patch or --pointer")
     choose: Callable[[list[ChangedFile]], Contents] | None = None
     if patch:
-        from pyvcs.cli.dialogs.choose_changes import choose_changes  # loads the merge engine
-
         choose = partial(choose_changes, session.replica)
     if pointers:
-        from pyvcs.operations.take_values import chosen_values  # loads the parsers
-
         choose = partial(chosen_values, session.replica, session.paths(paths), pointers)
     resolved = add(
         session.replica,
@@ -64,6 +61,4 @@ def add_command(
         only_values=bool(pointers),
     )
     if resolved:
-        from pyvcs.cli.commands.resolve import print_resolved  # loads the merge engine
-
         print_resolved(session.replica, resolved, as_json=False)

@@ -1,7 +1,5 @@
 """`pyvcs archive`: write the files of a commit to a tar or zip file."""
 
-from __future__ import annotations
-
 import sys
 from typing import Literal
 

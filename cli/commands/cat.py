@@ -1,7 +1,5 @@
 """`pyvcs cat`, and the syntax REV:PATH, which `show` and `rev-parse` also accept."""
 
-from __future__ import annotations
-
 import os
 import re
 

@@ -1,7 +1,5 @@
 """`pyvcs check`."""
 
-from __future__ import annotations
-
 from contextlib import ExitStack
 from dataclasses import asdict
 

@@ -1,7 +1,5 @@
 """`pyvcs checkout`, which does the work of `switch` or of `restore`, as in git."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Sequence
 from functools import partial

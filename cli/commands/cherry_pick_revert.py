@@ -1,7 +1,5 @@
 """`pyvcs cherry-pick` and `revert`, which apply or undo the changes of earlier commits."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Callable, Collection, Sequence
 

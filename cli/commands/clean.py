@@ -1,7 +1,5 @@
 """`pyvcs clean`: remove untracked files."""
 
-from __future__ import annotations
-
 import click
 
 from pyvcs.cli.commands.restore import print_restored

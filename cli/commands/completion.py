@@ -1,7 +1,5 @@
 """`pyvcs completion`: print the script that sets up tab completion in a shell."""
 
-from __future__ import annotations
-
 import click
 
 from pyvcs.cli.output import write

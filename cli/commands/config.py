@@ -1,7 +1,5 @@
 """`pyvcs config`."""
 
-from __future__ import annotations
-
 import os
 from fnmatch import fnmatchcase
 from typing import Literal

@@ -1,7 +1,5 @@
 """`pyvcs demo`: a tour in which two people edit the same files, and sync."""
 
-from __future__ import annotations
-
 import os
 import shlex
 import subprocess

@@ -1,7 +1,5 @@
 """`pyvcs describe`: name a commit after the latest tag."""
 
-from __future__ import annotations
-
 import click
 
 from pyvcs.cli.output import write_data

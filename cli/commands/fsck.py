@@ -1,7 +1,5 @@
 """`pyvcs fsck`: check a repository for damage, and repair it."""
 
-from __future__ import annotations
-
 import click
 
 from pyvcs.cli.exit_codes import CORRUPT, DONE

@@ -1,7 +1,5 @@
 """`pyvcs gc`: pack objects, and remove unused ones."""
 
-from __future__ import annotations
-
 import click
 
 from pyvcs.cli.format.text import counted

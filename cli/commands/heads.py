@@ -1,7 +1,5 @@
 """`pyvcs heads`: list the heads of a branch."""
 
-from __future__ import annotations
-
 import click
 
 from pyvcs.cli.format.json import commit_shape, oid_shape

@@ -1,7 +1,5 @@
 """`pyvcs ls-files`: list the tracked files."""
 
-from __future__ import annotations
-
 import click
 
 from pyvcs.cli.format.json import path_shape

@@ -1,7 +1,5 @@
 """`pyvcs merge-base`: find the best common ancestors of commits."""
 
-from __future__ import annotations
-
 import click
 
 from pyvcs.cli.exit_codes import ANSWER_IS_NO, DONE

@@ -1,7 +1,5 @@
 """`pyvcs mv`: move or rename files."""
 
-from __future__ import annotations
-
 import click
 
 from pyvcs.cli.output import write_data

@@ -1,7 +1,5 @@
 """`pyvcs pull`: fetch, and then merge or rebase, as in git."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import click

@@ -1,7 +1,5 @@
 """`pyvcs rebase`: move commits onto another base, or edit them with `-i`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import partial

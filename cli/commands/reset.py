@@ -1,7 +1,5 @@
 """`pyvcs reset`: move the current branch, or unstage files."""
 
-from __future__ import annotations
-
 import click
 
 from pyvcs.cli.commands.checkout import names_paths

@@ -1,7 +1,5 @@
 """`pyvcs resolve`."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import tempfile
@@ -49,6 +47,11 @@ from pyvcs.paths.tree_paths import base_name
 from pyvcs.replica import Replica
 from pyvcs.state.git_checkout import is_git_rebasing
 from pyvcs.state.programs import shell_command
+lazy from pyvcs.ext.git_driver.resolve_in_git import (
+    accept_suggestions_in_git,
+    resolve_by_identity_in_git,
+)
+lazy from pyvcs.git.run_git import git_worktree
 
 _AFTER_GIT = "hint: files without conflicts are staged; `git status` says how to continue"
 
@@ -392,10 +395,6 @@ def _declare_identity(
     if git_root is None:
         outcomes = resolve_by_identity(session.replica, *_selected(session, paths), key=key)
     else:
-        from pyvcs.ext.git_driver.resolve_in_git import (
-            resolve_by_identity_in_git,  # It loads the driver.
-        )
-
         show_paths_from(session.folder, os.fsencode(git_root))
         outcomes = resolve_by_identity_in_git(session.folder, paths, key)
     for outcome in outcomes:
@@ -418,8 +417,6 @@ def _git_root(session: Session) -> str | None:
     """Return the working tree of git, if the conflicts to resolve are git's."""
     if session.has_repository():
         return None
-    from pyvcs.git.run_git import git_worktree  # Our own conflicts needn't load it.
-
     return git_worktree(session.folder)
 
 
@@ -430,9 +427,6 @@ def _accept_in_git(
         option = "--pointer" if options.pointers else "--id"
         raise Usage(f"{option} doesn't work in a merge of git", hint="name only the file")
     show_paths_from(session.folder, os.fsencode(git_root))
-    # Our own conflicts needn't load the merge driver.
-    from pyvcs.ext.git_driver.resolve_in_git import accept_suggestions_in_git
-
     side = None if options.suggested else _side_in_git(git_root, options)
     return accept_suggestions_in_git(session.folder, paths, side, force=options.force)
 

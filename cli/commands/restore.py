@@ -1,7 +1,5 @@
 """`pyvcs restore`: restore files from the staging area or a commit."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 import click
@@ -21,6 +19,8 @@ from pyvcs.paths.tree_paths import is_selected
 from pyvcs.queries.patterns import expand_tracked
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.replica import Replica
+lazy from pyvcs.operations.add import unstage
+lazy from pyvcs.operations.take_values import restore_values
 
 
 @click.command("restore")
@@ -86,8 +86,6 @@ def restore_command(
         _restore_values(replica, selected, pointers, revision)
         return
     if staged and not worktree:
-        from pyvcs.operations.add import unstage  # Only --staged needs it.
-
         unstage(replica, selected, resolve_commit(replica, revision) if revision else None)
         return
     if staged:
@@ -110,8 +108,6 @@ def print_restored(files: Iterable[Restored]) -> None:
 def _restore_values(
     replica: Replica, paths: Sequence[bytes], pointers: Sequence[str], revision: str | None
 ) -> None:
-    from pyvcs.operations.take_values import restore_values  # loads the parsers
-
     source = resolve_commit(replica, revision or replica.refs.index or "HEAD")
     files = expand_tracked(replica, paths, source, replica.refs.index)
     restored = restore_values(replica, files, pointers or None, source)

@@ -1,7 +1,5 @@
 """`pyvcs rev-parse`: print the full id of a revision."""
 
-from __future__ import annotations
-
 import os
 
 import click

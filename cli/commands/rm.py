@@ -1,7 +1,5 @@
 """`pyvcs rm`: remove files, or stop tracking them."""
 
-from __future__ import annotations
-
 import click
 
 from pyvcs.cli.format.text import kept_note

@@ -1,7 +1,5 @@
 """`pyvcs show`: show a commit and its changes, or one of its files."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 
@@ -27,6 +25,7 @@ from pyvcs.queries.branches import branches_at
 from pyvcs.queries.commit_files import read_commit
 from pyvcs.queries.diff import show
 from pyvcs.replica import Replica
+lazy from pyvcs.queries.signatures import signature_sentence
 
 
 @click.command("show", cls=CommandWithPaths)
@@ -103,8 +102,6 @@ def _print_tag(replica: Replica, name: str) -> None:
 def _print_signature(replica: Replica, oid: Oid) -> None:
     if not read_commit(replica, oid).may_be_signed:
         return
-    from pyvcs.queries.signatures import signature_sentence  # Most commits aren't signed.
-
     if sentence := signature_sentence(replica, oid):
         write_data(f"\n{sentence}")
 

@@ -1,7 +1,5 @@
 """`pyvcs switch`."""
 
-from __future__ import annotations
-
 import click
 
 from pyvcs.cli.commands.branch import current_branch

@@ -1,7 +1,5 @@
 """`pyvcs token`: who may use the HTTP server."""
 
-from __future__ import annotations
-
 import click
 
 from pyvcs.cli.format.json import JsonObject

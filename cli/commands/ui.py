@@ -1,7 +1,5 @@
 """`pyvcs ui`: run a server with a secret link, and open its page in a browser."""
 
-from __future__ import annotations
-
 import logging
 import secrets
 import tempfile

@@ -1,7 +1,5 @@
 """`pyvcs undo`, `redo` and `op`: the operation log."""
 
-from __future__ import annotations
-
 from itertools import islice
 
 import click

@@ -1,7 +1,5 @@
 """Ask which changes to record, for `pyvcs commit --patch`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 
 from pyvcs.cli.format.colour import Paint

@@ -1,7 +1,5 @@
 """Ask the user which changes a commit should record, and for its message."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from pyvcs.cli.dialogs.commit_message import written_message
@@ -13,12 +11,12 @@ from pyvcs.operations.steps.recording import Contents
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.skipped import skipped_warnings
+lazy from pyvcs.cli.dialogs.choose_changes import choose_changes
+lazy from pyvcs.queries.worktree_diff import diff_staged
 
 
 def ask_about_changes(replica: Replica, changes: list[ChangedFile]) -> Contents:
     """Return what `commit --patch` should record."""
-    from pyvcs.cli.dialogs.choose_changes import choose_changes  # loads the merge engine
-
     contents = choose_changes(replica, changes)
     if changes and not contents:
         raise NothingToCommit("nothing to commit: you left out all changes")
@@ -46,8 +44,6 @@ class CommitDialog:
         return self.hooks.checked_message(self.text)
 
     def _ask(self, options: CommitOptions, plan: CommitPlan) -> str:
-        from pyvcs.queries.worktree_diff import diff_staged  # A commit with -m needs no diffs.
-
         if not (plan.files or plan.resolves or options.amend or plan.refs.merging):
             raise nothing_to_commit()
         files = diff_staged(self.replica, planned_index(self.replica, plan))

@@ -1,11 +1,10 @@
 """Commit messages: from the command line, a file, or an editor, which also edits todo lists."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
+lazy import subprocess
+lazy import tempfile
 
 from pyvcs.cli.format.colour import Paint
 from pyvcs.cli.format.text import change_lines
@@ -20,9 +19,8 @@ from pyvcs.queries.commit_files import read_commit
 from pyvcs.replica import Replica
 from pyvcs.state.config import git_settings
 from pyvcs.state.programs import find_program, shell_command
-
-if TYPE_CHECKING:
-    from pyvcs.queries.diff import FileDiff
+lazy from pyvcs.cli.format.diff import OutputFormat, file_lines
+lazy from pyvcs.queries.diff import FileDiff
 
 _INSTRUCTIONS = (
     "Enter a message. Lines starting with '#' are ignored; an empty message aborts the commit."
@@ -65,8 +63,6 @@ def written_message(
     renames = {file.path: file.source for file in files if file.source}
     notes += change_lines({file.path: file.letter for file in files}, renames)
     if verbose or replica.config.get("commit.verbose") is True:
-        from pyvcs.cli.format.diff import OutputFormat, file_lines  # slow to load
-
         notes += ["", *file_lines(files, OutputFormat(), Paint(is_on=False))]
     comments = "".join(f"# {note}".rstrip() + "\n" for note in notes)
     message = without_comments(_edited(f"{start}\n\n{comments}", editor, advice))
@@ -113,10 +109,6 @@ def without_comments(text: str) -> str:
 
 def _edited(text: str, editor: str, advice: str, name: str = "message.txt") -> str:
     """Return a text after an editor has changed it. Raises Usage if the editor fails."""
-    # These are slow to load, and a commit with -m needs neither.
-    import subprocess
-    import tempfile
-
     with tempfile.TemporaryDirectory(prefix="pyvcs-") as folder:
         path = os.path.join(folder, name)
         with open(path, "w", encoding="utf-8", errors="surrogateescape") as file:

@@ -1,7 +1,5 @@
 """The todo list of `pyvcs rebase -i`: its first order, and its text in an editor."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from pyvcs.cli.dialogs.commit_message import edited_todo_list

@@ -1,7 +1,5 @@
 """Unified diffs in colour, and the words that changed between removed and added lines."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby

@@ -23,8 +23,6 @@ Not handled. Lanes don't move to the left when the lane next to them ends.
     *      B
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Hashable, Sequence
 from dataclasses import dataclass
 

@@ -1,9 +1,8 @@
 """Say what happened in the merge of three files, for `pyvcs merge-file` and git's driver."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
+lazy from textwrap import shorten
 
 from pyvcs.cli.format.suggestion import suggestion_line
 from pyvcs.merge.display.assumption_text import assumed_line
@@ -14,6 +13,12 @@ from pyvcs.merge.file_format import format_of
 from pyvcs.merge.result import TEXT_KINDS, ConflictKind
 from pyvcs.merge.text.conflict_markers import Text
 from pyvcs.paths.path_text import some_of
+lazy from pyvcs.cli.format.table_changes import (
+    changes_in_conflicts,
+    conflicts_in_text,
+    rows_in_conflicts,
+)
+lazy from pyvcs.conflicts.messages import conflict_sentence
 
 _MAX_TABLE_SENTENCES = 5
 _SENTENCES = {kind: f"Both sides {change}" for kind, change in CHANGES_OF_BOTH.items()} | {
@@ -67,16 +72,6 @@ def _sentence(conflict: FileConflict, path: str) -> str:
 
 def _table_lines(path: str, text: Text) -> Iterator[str]:
     """Yield what is at stake in a table, what each side changes, and the rows that it gives."""
-    # Most conflicts are not in tables.
-    from textwrap import shorten
-
-    from pyvcs.cli.format.table_changes import (
-        changes_in_conflicts,
-        conflicts_in_text,
-        rows_in_conflicts,
-    )
-    from pyvcs.conflicts.messages import conflict_sentence
-
     sentences = dict.fromkeys(map(conflict_sentence, conflicts_in_text(os.fsencode(path), text)))
     yield from (f"Conflict: {sentence}" for sentence in list(sentences)[:_MAX_TABLE_SENTENCES])
     for index, side in enumerate(("ours", "theirs")):

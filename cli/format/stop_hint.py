@@ -3,8 +3,6 @@
 The git driver uses this module too, so it must not load a repository.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 
 from pyvcs.cli.format.suggestion import MAX_SUGGESTIONS

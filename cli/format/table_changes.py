@@ -1,10 +1,7 @@
 """Show changes in tables to people: the key of the row, the column, and the values."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING
 
 from pyvcs.cli.format.colour import Paint
 from pyvcs.cli.format.text import MAX_SHOWN_LENGTH, excerpt
@@ -12,12 +9,15 @@ from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, ConflictS
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.table.cell_text import cell_text
 from pyvcs.paths.path_text import printable
-
-if TYPE_CHECKING:
-    from pyvcs.merge.conflicts.conflict_file import ConflictFile
-    from pyvcs.merge.display.dropped_cells import DroppedCells
-    from pyvcs.merge.display.table_diff import TableDiff
-    from pyvcs.merge.text.conflict_markers import Text
+lazy from pyvcs.merge.conflicts.conflict_file import ConflictFile
+lazy from pyvcs.merge.conflicts.row_hunks import hunks_at_the_top
+lazy from pyvcs.merge.conflicts.table_causes import TableCauses
+lazy from pyvcs.merge.display.dropped_cells import DroppedCells
+lazy from pyvcs.merge.display.table_diff import TableDiff, compare_tables
+lazy from pyvcs.merge.table.dialect import Dialect
+lazy from pyvcs.merge.table.guess_key import key_for_diff
+lazy from pyvcs.merge.table.keyed_table import KeyedTable
+lazy from pyvcs.merge.text.conflict_markers import Text
 
 MAX_ROWS = 20
 """Whole rows to print for one table."""
@@ -91,8 +91,6 @@ def without_undisputed_cells(diff: TableDiff, diffs: Sequence[TableDiff]) -> Tab
 
 def row_lines(header: bytes, rows: Sequence[bytes]) -> Iterator[str]:
     """Yield some whole rows below their header, as the file has them. Huge cells are shortened."""
-    from pyvcs.merge.table.dialect import Dialect  # Most conflicts are not in tables.
-
     dialect = Dialect(header)
     for row in (header, *rows[:MAX_ROWS]):
         cells = (
@@ -120,8 +118,6 @@ def dropped_lines(rows: Iterable[DroppedCells]) -> Iterator[str]:
 
 def conflicts_in_text(path: bytes, text: Text) -> tuple[OpenConflict, ...]:
     """Return the blocks of a merged table as conflicts whose first side is ours."""
-    from pyvcs.merge.conflicts.table_causes import TableCauses  # Most conflicts are not in tables.
-
     file = _as_conflict_file(text)
     causes = TableCauses(file.parts)
     return tuple(OpenConflict(path, b"", file.form, h, find_cause=causes.of) for h in file.hunks)
@@ -129,12 +125,6 @@ def conflicts_in_text(path: bytes, text: Text) -> tuple[OpenConflict, ...]:
 
 def changes_in_conflicts(text: Text, side: int) -> list[str]:
     """Return what a side changes in the conflicts of a table, apart from what both agree on."""
-    # Most conflicts are not in tables.
-    from pyvcs.merge.conflicts.row_hunks import hunks_at_the_top
-    from pyvcs.merge.display.table_diff import compare_tables
-    from pyvcs.merge.table.guess_key import key_for_diff
-    from pyvcs.merge.table.keyed_table import KeyedTable
-
     file = _as_conflict_file(text)
     table, with_header = KeyedTable(file.text_with({})), hunks_at_the_top(file)
     key, lines = key_for_diff(table), []
@@ -150,8 +140,6 @@ def changes_in_conflicts(text: Text, side: int) -> list[str]:
 
 def rows_in_conflicts(text: Text, side: int) -> list[str]:
     """Return the header of a table, and the row that a side has at each conflict of one row."""
-    from pyvcs.merge.table.keyed_table import KeyedTable  # Most conflicts are not in tables.
-
     file = _as_conflict_file(text)
     table = KeyedTable(file.text_with_side(side))
     sides = (hunk.contents[side] for hunk in file.hunks)
@@ -160,8 +148,6 @@ def rows_in_conflicts(text: Text, side: int) -> list[str]:
 
 
 def _as_conflict_file(text: Text) -> ConflictFile:
-    from pyvcs.merge.conflicts.conflict_file import ConflictFile  # The git driver rarely needs it.
-
     parts: list[bytes | ConflictHunk] = []
     for index, part in enumerate(text):
         if isinstance(part, bytes):

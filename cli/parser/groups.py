@@ -1,12 +1,12 @@
 """Groups of commands, which load a command only when it is typed."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from importlib import import_module
 from typing import Any
 
 import click
+
+lazy from pyvcs.cli.parser.usage_errors import unknown_command
 
 _TYPED = "pyvcs.typed"
 """The key in `Context.meta` for the command that was typed, such as `pyvcs remote add`."""
@@ -34,9 +34,6 @@ class Group(click.Group):
         if alias := ALIASES.get(f"{group} {args[0]}" if group else args[0]):
             args = [*alias.split(), *args[1:]]
         if args[0] not in known and not ctx.resilient_parsing:
-            # Only a mistake pays for this.
-            from pyvcs.cli.parser.usage_errors import unknown_command
-
             raise unknown_command(args[0], known, group=group)
         ctx.meta[_TYPED] = f"{ctx.command_path} {args[0]}"
         return super().resolve_command(ctx, args)

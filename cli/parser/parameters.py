@@ -1,7 +1,5 @@
 """Types of values, options and forms of arguments that several commands share."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Explain a wrong command line: what is wrong, and what to type instead."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from difflib import get_close_matches
 

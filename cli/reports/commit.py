@@ -1,7 +1,5 @@
 """Report a new commit: the files that it changed, and the conflicts that it resolved."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from pyvcs.cli.format.json import commit_shape, skipped_shape
@@ -22,14 +20,14 @@ from pyvcs.queries.renames import stored_renames
 from pyvcs.replica import Replica
 from pyvcs.worktree.skipped import Skipped
 from pyvcs.worktree.unwanted_files import by_top_folder
+lazy from pyvcs.cli.reports.damaged_tables import print_damaged_tables
+lazy from pyvcs.cli.reports.pick import report_dropped
 
 KEEP_FILE = "to keep a file as it is, run `pyvcs resolve FILE`, and commit"
 
 
 def print_dropped(replica: Replica, source: Oid, as_json: bool) -> None:
     """Report that the picked commit `source` is skipped, because your resolution made it empty."""
-    from pyvcs.cli.reports.pick import report_dropped  # loads the merge engine
-
     report_dropped(replica, source, "with your resolution, it changes nothing")
     if as_json:
         write_json(None)
@@ -106,9 +104,6 @@ def print_commit(
 def _print_damage(replica: Replica, parent: Oid, oid: Oid) -> None:
     differences = commit_differences(replica.store, parent, oid)
     if any(format_of(path) == "table" for path, _, _ in differences):
-        # Most commits have none, and needn't load their parser.
-        from pyvcs.cli.reports.damaged_tables import print_damaged_tables
-
         print_damaged_tables(replica, oid)
 
 

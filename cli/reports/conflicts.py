@@ -3,8 +3,6 @@
 A stop lists its conflicts, and ends with one hint: what to do next.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from itertools import islice
 
@@ -19,6 +17,10 @@ from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.objects.oid import Oid
 from pyvcs.paths.path_text import some_paths
 from pyvcs.replica import Replica
+lazy from pyvcs.cli.format.conflict_hints import conflict_hint
+lazy from pyvcs.cli.format.suggestion import MAX_SUGGESTIONS, location_text, suggested_line
+lazy from pyvcs.conflicts.check_merge import merged_lock_files
+lazy from pyvcs.conflicts.describe import suggestions_for
 
 STOPPED = "Stopped at a conflict; nothing is committed yet"
 
@@ -70,11 +72,6 @@ def print_next_step(
     if replica.refs.merging is not None:  # Unlike in git, the file may have their version.
         for sentence in whose_versions(replica, conflicts).values():
             info(f"note: {sentence}")
-    # These load the merge engine.
-    from pyvcs.cli.format.conflict_hints import conflict_hint
-    from pyvcs.cli.format.suggestion import MAX_SUGGESTIONS, location_text, suggested_line
-    from pyvcs.conflicts.describe import suggestions_for
-
     # A suggestion may take a merge of values, so only those that we print are worked out.
     suggestions = suggestions_for(replica, list(islice(conflicts, MAX_SUGGESTIONS)))
     for conflict, suggestion in suggestions.items():
@@ -97,6 +94,4 @@ def lock_files_to_update(replica: Replica, commit: Oid, faulty: Collection[bytes
     """Return the lock files that a commit has merged, except the `faulty`, which had a warning."""
     if len(replica.store.commit(commit).parents) < 2:
         return set()
-    from pyvcs.conflicts.check_merge import merged_lock_files  # Most syncs merge nothing.
-
     return set(merged_lock_files(replica, commit)).difference(faulty)

@@ -1,9 +1,6 @@
 """Tell the author of a commit about tables that their spreadsheet may have damaged."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
-from typing import TYPE_CHECKING
 
 from pyvcs.cli.format.table_changes import shown_cell
 from pyvcs.cli.format.text import counted
@@ -13,9 +10,7 @@ from pyvcs.paths.path_text import path_argument, path_text
 from pyvcs.queries.spelling import damage_in, tables_of_commit
 from pyvcs.queries.worktree_diff import diff_worktree
 from pyvcs.replica import Replica
-
-if TYPE_CHECKING:
-    from pyvcs.merge.values.violations import Violation
+lazy from pyvcs.merge.values.violations import Violation
 
 MAX_CHECKED_TABLES = 20
 """How many tables of a commit are searched for damage. Only a program changes more at once."""

@@ -1,9 +1,5 @@
 """Report the commits of a cherry-pick, revert or rebase."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.json import JsonObject, assumed_shape, conflict_shape, oid_shape
 from pyvcs.cli.output import info, write, write_json
@@ -12,9 +8,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.queries.branches import head
 from pyvcs.queries.commit_files import read_commit
 from pyvcs.replica import Replica
-
-if TYPE_CHECKING:
-    from pyvcs.operations.rewrite.pick import Picks, ReplayedCommit
+lazy from pyvcs.operations.rewrite.pick import Picks, ReplayedCommit
 
 
 def report_picks(replica: Replica, picks: Picks, *, as_json: bool = False) -> int:

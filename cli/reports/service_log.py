@@ -4,8 +4,6 @@ It consists of lines on stderr, each with its time and level. `PeerLog` turns th
 sync into such lines, and `run_server` runs a server with this log.
 """
 
-from __future__ import annotations
-
 import logging
 import signal
 import time

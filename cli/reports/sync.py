@@ -1,7 +1,5 @@
 """Report what was sent, received or refused, for `sync`, `fetch`, `pull` and `push`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pyvcs.cli.format.json import JsonObject, oid_shape

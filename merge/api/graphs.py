@@ -1,7 +1,5 @@
 """Find merge bases in a plain dict of parents."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Mapping
 from graphlib import TopologicalSorter
 

@@ -8,8 +8,6 @@ That doesn't work if two different keys have the same text, as 7 and "7" do. Suc
 in an object that the engine treats as a single value, so it doesn't merge key by key.
 """
 
-from __future__ import annotations
-
 from collections import ChainMap
 from collections.abc import Callable, MutableMapping
 from dataclasses import dataclass

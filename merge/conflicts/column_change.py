@@ -1,7 +1,5 @@
 """Follow the columns of a table that have changed since its conflicts were stored."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from pyvcs.errors import InvalidDocument

@@ -7,8 +7,6 @@ Idea.        The sides only say what the question is. An answer is applied to th
              now, however many rows were edited, deleted and added since.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable, Iterable, Sequence
 from typing import NamedTuple

@@ -7,8 +7,6 @@ the only way to find them is to merge the parents again. That is slow, so the co
 in its `resolved` fields, and a later merge repeats the work only if these files matter to it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import replace
 

@@ -7,8 +7,6 @@ Idea.        Match the rows that the merge wrote with those of the table: by key
 Not handled. Conflicts of several rows, or of a column that was removed since.
 """
 
-from __future__ import annotations
-
 from codecs import BOM_UTF8
 from collections import Counter, defaultdict
 from collections.abc import Callable, Mapping, Sequence

@@ -11,8 +11,6 @@ Cost.        Linear in the size of the table, for each side.
 Not handled. Sides that differ in their header, or in a hidden row whose key is empty.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from itertools import product

@@ -3,8 +3,6 @@
 A conflict file stores no reasons, but it has the whole table, so we can look at it again.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from functools import cache, cached_property

@@ -4,8 +4,6 @@ If one writer appends `a` and the other `b`, the conflict file has the orders `a
 With these between the markers, a person who keeps both sides would have each item twice.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
 from itertools import groupby

@@ -3,8 +3,6 @@
 These lines are notes: a merge that would lose an edit reports a conflict instead.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from pyvcs.merge.assumptions import SENTENCES, Assumption, sentence

@@ -14,8 +14,6 @@ Source.      Crochemore et al., A Fast and Practical Bit-Vector Algorithm for th
 Not handled. More than MAX_ELEMENTS. They are left to Myers' search, which limits its effort.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from itertools import accumulate
 

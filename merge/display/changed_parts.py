@@ -13,8 +13,6 @@ Source.      Cutting at unique lines is from Bram Cohen's patience diff.
 Not handled. Where nearly every line has changed, a part stays large.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from typing import NamedTuple
 

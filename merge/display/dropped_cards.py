@@ -5,8 +5,6 @@ few cards belong. And in an outline, a conflict about one card also covers the c
 As in dropped_edits.py, ours is the side that you take, and theirs the one you reject.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -4,8 +4,6 @@ Without a key, each side of a conflict is a whole row, so it lacks the other sid
 the cells that it hasn't changed itself.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

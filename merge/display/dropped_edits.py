@@ -8,8 +8,6 @@ Invariant.   The result is only shown to people. So rows may be paired by a gues
              for a merge.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter, defaultdict
@@ -41,6 +39,7 @@ from pyvcs.merge.table.keyed_table import Column, KeyedTable, replaced_columns
 from pyvcs.merge.table.take_apart import take_apart
 from pyvcs.merge.text.lines import is_utf8
 from pyvcs.merge.versions import Versions
+lazy from pyvcs.merge.documents.load_yaml import load_yaml
 
 type _Rows = Mapping[int, Cells]
 """Some rows of a table, by their index."""
@@ -213,8 +212,6 @@ def _loaded(name: str, text: bytes) -> SideValue:
         document = first_valid(formats_of(name, lenient=True), lambda form: form.read(text))
         if name != "yaml":
             return document.value
-        from pyvcs.merge.documents.load_yaml import load_yaml  # Other formats don't load PyYAML.
-
         return load_yaml(document.text)
     return ABSENT
 

@@ -4,8 +4,6 @@ It would save `=======` as `Err:510`, which no longer looks like a marker, and i
 formula in an author's name. An apostrophe at the start of a cell makes it text.
 """
 
-from __future__ import annotations
-
 import re
 
 from pyvcs.merge.conflicts.names import tagged_ids

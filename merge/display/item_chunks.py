@@ -8,8 +8,6 @@ Invariant.   Any choice of ours or theirs in each block gives a valid document. 
 Cost.        Writing and parsing the document three times.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import accumulate

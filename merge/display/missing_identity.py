@@ -6,8 +6,6 @@ Idea.        Without an identity, records conflict as a whole. Look for the fiel
 Not handled. Rows without field names, and keys of several fields.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice

@@ -8,8 +8,6 @@ Invariant.   A side only lacks what it removed itself, and the items that the ot
 Cost.        Each list that contains a conflict, at any depth, is matched against its base.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 

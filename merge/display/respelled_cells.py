@@ -6,8 +6,6 @@ Invariant.   A cell is in doubt, and not respelled, if its row may be a new one.
 Not handled. An edit that has the same bytes as damage.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Hashable, Sequence
 from itertools import chain, compress, filterfalse, islice, product, starmap

@@ -5,8 +5,6 @@ Invariant.   A respelling is exactly what a program makes of the old text. So a 
 Not handled. Whether a program or a person did it. Only the column tells; see respelled_cells.py.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Hashable, Iterator
 from decimal import Decimal

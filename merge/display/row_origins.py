@@ -8,8 +8,6 @@ Cost.        A diff of the changed parts. Only rows that differ are split into c
 Not handled. Below a stray quote, a row of several lines may count as several rows.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from functools import cached_property
 from io import BytesIO

@@ -8,8 +8,6 @@ Cost.        Linear. Only rows whose text differs are split into cells.
 Not handled. A row whose key has changed together with another cell, or in a sort, counts as new.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence

@@ -4,8 +4,6 @@ A program that writes `updatedAt` into each record meets such a conflict wheneve
 one record. We only name the rule: for another time, such as a deadline, the later one may be wrong.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from itertools import pairwise

@@ -3,8 +3,6 @@
 A container is scanned only when its members are needed, and a merge needs few of them.
 """
 
-from __future__ import annotations
-
 import re
 from json import scanner
 from json.decoder import JSONDecoder

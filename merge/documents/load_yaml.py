@@ -1,7 +1,5 @@
 """Load YAML as a program does: an alias is the value of its anchor, and `<<` adds members."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

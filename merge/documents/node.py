@@ -3,8 +3,6 @@
 The readers of all formats return this tree, and `write_document` writes a merged value with it.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any, NamedTuple

@@ -9,8 +9,6 @@ Cost.        A scan of each old container around a change, and parsing what diff
 Not handled. A container with many changes, or with another indentation, is parsed as a whole.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left
 

@@ -1,7 +1,5 @@
 """Write the value that resolves a conflict into its document, spelled as the sides spell it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from pyvcs.errors import CannotWrite

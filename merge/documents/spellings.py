@@ -12,8 +12,6 @@ Not handled. The quotes of keys, and the comments in a value that is written ane
              several spellings in that text may get the wrong one of them.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Hashable, Iterable, Iterator, Sequence

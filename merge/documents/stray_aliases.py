@@ -11,8 +11,6 @@ Cost.        Linear in the changes, unless a side has added an alias. Then its v
 Not handled. An alias that is used as a key.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from functools import cached_property
 from typing import NamedTuple

@@ -12,8 +12,6 @@ Not handled. Where no review can show a copy with an old value, `check_copies` m
              of the whole file. New aliases are left to stray_aliases.py.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
@@ -30,6 +28,7 @@ from pyvcs.merge.json.value_conflict import ValueConflict, ValueConflicts, take
 from pyvcs.merge.ledger import surplus
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.versions import Versions
+lazy from pyvcs.merge.documents.load_yaml import load_yaml
 
 type _Path = tuple[str, ...]
 
@@ -184,8 +183,6 @@ def _inheritance(members: dict[str, Json]) -> tuple[list[str], set[str]] | None:
 
 
 def _load(document: Document) -> Json:
-    from pyvcs.merge.documents.load_yaml import load_yaml  # Other formats don't load PyYAML.
-
     try:
         data = load_yaml(document.text)
     except OverLimit as error:

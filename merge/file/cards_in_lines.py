@@ -8,8 +8,6 @@ Invariant.   If all versions have an id equally often, so does the result with a
 Cost.        Linear in the texts.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable

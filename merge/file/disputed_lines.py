@@ -6,8 +6,6 @@ Invariant.   Whichever side you take, you get the undisputed values of both. No 
              that it wrote, such as a comment or the quotes of `"NO"`, and none gets a new one.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence

@@ -4,8 +4,6 @@ Conflict files store no reason, so it is worked out from the base and the sides.
 driver, the library and the pages all use these sentences.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 

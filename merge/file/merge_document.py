@@ -4,8 +4,6 @@ If the values conflict, but the lines merge cleanly and pass our checks, the lin
 So we only stop where git doesn't if we can show what is wrong with git's result.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from dataclasses import replace
@@ -41,6 +39,7 @@ from pyvcs.merge.json.value_rules import NO_RULE, FileRules, PointerPattern, Val
 from pyvcs.merge.result import ConflictKind, SideName
 from pyvcs.merge.text.merge_text import merge_text
 from pyvcs.merge.versions import Versions
+lazy from pyvcs.merge.documents.stray_aliases import orphaned_aliases, stray_aliases
 
 
 class _Documents(NamedTuple):
@@ -143,9 +142,6 @@ def _merge_with_aliases(
     shown_head: SideName | None,
 ) -> tuple[bytes, MergedValue]:
     """Merge YAML, and add a review wherever an alias may not load what a side has meant."""
-    # Other formats don't load PyYAML.
-    from pyvcs.merge.documents.stray_aliases import orphaned_aliases, stray_aliases
-
     base, ours, theirs = filter(None, versions)
     try:
         content, merged = _merge(versions, merge_lines, rules, shown_head)

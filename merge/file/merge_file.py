@@ -1,7 +1,5 @@
 """Merge one file: choose its format by name and rules, then merge in this format."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,13 +1,15 @@
 """Say why a file can't be merged or compared as finely as usual. This never changes a merge."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.file_format import BY_VALUE, format_of, is_binary
 from pyvcs.merge.text.lines import differ_in_encoding, is_utf8
+lazy from pyvcs.merge.documents.load_yaml import anchors_in
+lazy from pyvcs.merge.documents.read_document import parse_document
+lazy from pyvcs.merge.table.dialect import dialect_of
+lazy from pyvcs.merge.table.keyed_table import KeyedTable
 
 _SAMPLE_ROWS = 20
 _DELIMITER_NAMES = {b",": "commas", b";": "semicolons", b"\t": "tabs"}
@@ -56,8 +58,6 @@ def obstacle_to_values(path: bytes, base: bytes, sides: Sequence[bytes]) -> str:
         return obstacle_to_cells(sides)
     if file_format not in BY_VALUE:
         return ""
-    from pyvcs.merge.documents.read_document import parse_document  # The parsers are slow to load.
-
     try:
         for version in versions:
             parse_document(path, version)
@@ -70,9 +70,6 @@ def anchor_obstacle(path: bytes, base: bytes, sides: Sequence[bytes]) -> str:
     """Return which YAML anchor only some sides have kept, or "". Lines can't follow its uses."""
     if format_of(path) != "yaml" or b"&" not in base:
         return ""
-    from pyvcs.merge.documents.load_yaml import anchors_in  # The parsers are slow to load.
-    from pyvcs.merge.documents.read_document import parse_document
-
     try:
         old, *new = (anchors_in(parse_document(path, each).text) for each in (base, *sides))
     except InvalidDocument:
@@ -96,8 +93,6 @@ def why_unreadable(error: InvalidDocument, versions: Sequence[bytes]) -> str:
 
 def obstacle_to_cells(sides: Sequence[bytes]) -> str:
     """Return why the cells of a table can't merge, or "" if nothing is wrong with its form."""
-    from pyvcs.merge.table.keyed_table import KeyedTable  # Most conflicts are not in tables.
-
     if differ_in_encoding(sides):
         return encoding_obstacle(sides)
     tables = [KeyedTable(side) for side in sides if side]
@@ -117,8 +112,6 @@ def obstacle_to_cells(sides: Sequence[bytes]) -> str:
 
 def _has_few_names(names: Sequence[str], rows: Sequence[bytes]) -> bool:
     """Return whether most rows have twice as many values. A title doesn't show the delimiter."""
-    from pyvcs.merge.table.dialect import dialect_of  # as in `obstacle_to_cells`
-
     wide = 2 * max(1, sum(map(bool, names)))
     counts = [sum(map(bool, dialect_of([row]).cells(row))) for row in rows]
     return 2 * sum(count >= wide for count in counts) > len(counts)

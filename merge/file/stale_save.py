@@ -7,18 +7,17 @@ Not handled. A binary file, a save without an edit, and an edit of the only line
              To delete all that has arrived, together with another edit, looks like a stale save.
 """
 
-from __future__ import annotations
-
 import re
 from codecs import BOM_UTF8, BOM_UTF16_BE, BOM_UTF16_LE
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyvcs.merge.file_format import BY_VALUE, format_of, is_binary
-
-if TYPE_CHECKING:
-    from pyvcs.merge.json.value import Json
+lazy from pyvcs.merge.documents.read_document import parse_if_valid
+lazy from pyvcs.merge.json.items.match_items import id_members
+lazy from pyvcs.merge.json.value import Json
+lazy from pyvcs.merge.table.dialect import dialect_of, plain
 
 MAX_PARSED_BYTES = 32 * 1024 * 1024
 """If all versions together are larger, only their lines are compared."""
@@ -122,8 +121,6 @@ def _readings(path: bytes, texts: Sequence[bytes]) -> Iterator[list[_Parts]]:
     """Yield the parts of all versions, for each way in which to compare them."""
     name = format_of(path, *texts) if sum(map(len, texts)) <= MAX_PARSED_BYTES else None
     if name in BY_VALUE:
-        from pyvcs.merge.documents.read_document import parse_if_valid  # slow to load
-
         documents = [parse_if_valid(path, text or None, name) for text in texts]
         values = [Counter(_values((), each.value)) for each in documents if each]
         # If the arrival or the save has changed only a comment, their lines show more.
@@ -142,8 +139,6 @@ def _lines(text: bytes) -> _Parts:
 
 def _cells(text: bytes) -> Iterator[_Part]:
     """Yield the cells of a table, named by their column and by the first cell of their row."""
-    from pyvcs.merge.table.dialect import dialect_of, plain  # slow to load
-
     dialect = dialect_of([text])
     rows = list(map(dialect.cells, dialect.rows(text)))
     for row in rows:
@@ -166,8 +161,6 @@ def _values(key: tuple[str | bytes, ...], value: Json, item: bytes = b"") -> Ite
 
 def _label(item: Json) -> str:
     """Return the id of an item, or else the string in it that has the most letters."""
-    from pyvcs.merge.json.items.match_items import id_members  # slow to load
-
     if not isinstance(item, dict | list):
         return str(item)
     if ids := id_members(item):

@@ -1,20 +1,14 @@
 """Canonical merge: a merge commit computed from a set of heads alone."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable
-from typing import TYPE_CHECKING
 
 from pyvcs.merge.engine_version import ENGINE
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
-
-if TYPE_CHECKING:
-    from pyvcs.merge.assumptions import Assumption
-    from pyvcs.merge.heads.virtual_bases import History, VirtualBases
-    from pyvcs.merge.tree.side import MergeStore
-
+lazy from pyvcs.merge.assumptions import Assumption
+lazy from pyvcs.merge.heads.virtual_bases import History, VirtualBases, merge_commits
+lazy from pyvcs.merge.tree.side import MergeStore
 
 MAX_HEADS = 100
 """The most heads that a canonical merge combines."""
@@ -82,9 +76,6 @@ def canonical_merge(
     real = merged_heads(objects, flatten(objects, history, heads))
     if len(real) == 1:
         return real[0]
-    # Most branches have one head, so `status` and `commit` need not load the merge.
-    from pyvcs.merge.heads.virtual_bases import merge_commits
-
     merged = merge_commits(objects, history, real, virtual_bases=virtual_bases)
     parents = [objects.commit(oid) for oid in real]
     latest = max(parent.committed for parent in parents)

@@ -12,8 +12,6 @@ Cost.        A search for the merge base, and one comparison of trees for each c
 Not handled. Folders, new files, more than two parents, and more than one merge base.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pyvcs.merge.conflicts.find_files import conflict_files_about

@@ -1,7 +1,5 @@
 """Server merges: merge commits that a server creates, so that a busy branch has only one head."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 

@@ -1,7 +1,5 @@
 """Merge commits that have several merge bases: these are first merged into a virtual base."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Generator, Iterator, Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Recognize the aliases of YAML among parsed values, in which each of them is one word."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import TypeGuard
 

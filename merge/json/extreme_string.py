@@ -6,8 +6,6 @@ in ISO 8601. Other strings, and two spellings of one value, compare by code poin
 that is no time, such as "", a time counts as it would be written in UTC, so times keep their order.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from datetime import date

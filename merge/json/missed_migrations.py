@@ -10,8 +10,6 @@ Cost.        Linear in the entries, and only where a side has added an object or
 Not handled. A migration with exceptions, a new unit of a field, and entries in other lists.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Collection, Hashable, Mapping, Sequence
 from functools import cache

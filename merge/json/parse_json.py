@@ -5,8 +5,6 @@ surrogates are errors, because such values can't be merged reliably. So is a doc
 a limit in value.py.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from itertools import accumulate

@@ -8,8 +8,6 @@ Invariant.   A move neither adds nor removes a card. Only a list that is gone co
 Cost.        The document and each model are indexed once, and again for each list that is gone.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable, Iterable, Sequence
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Find the place in one document that corresponds to a pointer into a similar one."""
 
-from __future__ import annotations
-
 from itertools import count
 
 from pyvcs.merge.json.equality import ValueKeys, equal_values

@@ -7,8 +7,6 @@ Cost.        Linear in the members of objects, and only in a file that has count
 Not handled. A counter that moves into or out of a list, or whose old key stays.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from decimal import Decimal

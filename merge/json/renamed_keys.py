@@ -8,8 +8,6 @@ Cost.        Linear in the members of an object from which a side removed a key.
 Not handled. A key whose value changed, too, or is not unique in its object.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Collection, Hashable, Mapping, Sequence
 

@@ -4,8 +4,6 @@ PyYAML loads an alias as another reference to one object. Nine lists, each with 
 one before, take 400 bytes, but a merge or a save would visit 400 million values.
 """
 
-from __future__ import annotations
-
 from itertools import chain
 
 from pyvcs.merge.json.value import MAX_DEPTH

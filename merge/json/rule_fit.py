@@ -4,8 +4,6 @@ A built-in rule applies where it fits, and is skipped elsewhere. A person who de
 on it, so the merge must not fall back to the guesses that the rule was meant to replace.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 
 from pyvcs.merge.json.equality import ValueKeys, equal_values

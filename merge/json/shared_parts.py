@@ -10,8 +10,6 @@ Not handled. Items of a list between two larger insertions or deletions, and the
              item. They stay separate objects, which only costs time.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from pyvcs.merge.json.equality import identical_values, written_alike

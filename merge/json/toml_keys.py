@@ -5,8 +5,6 @@ write rules think of the table `b` inside the table `a`. But `["a.b"]` has that 
 single key. So the keys of a name depend on how the file spells it in that table.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple

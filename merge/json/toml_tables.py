@@ -4,8 +4,6 @@
 one, a new certificate would outlive its deleted server, and a rule for the server would miss it.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from operator import eq

@@ -1,7 +1,5 @@
 """Write values as JSON in a given style. Keys keep their order, and numbers their spelling."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from io import StringIO

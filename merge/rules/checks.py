@@ -1,7 +1,5 @@
 """Read the rules that data has to keep: `unique` and `refers-to`. They never change a merge."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Read the merge rule for values of a JSON document. docs/reference/rules.md lists the keys."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from functools import partial

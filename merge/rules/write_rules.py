@@ -1,9 +1,9 @@
 """Add rules to the text of `.pyvcs.toml`, and keep its comments and its other rules."""
 
-from __future__ import annotations
-
 from collections.abc import MutableMapping, Sequence
 from typing import Any
+
+lazy import tomlkit
 
 from pyvcs.errors import InvalidRules
 from pyvcs.merge.rules.rules_file import VERSION, read_rules
@@ -24,8 +24,6 @@ def with_rules(
     Existing rules are updated in place, to preserve their comments. New rules are appended in a new
     `[[file]]` section. None stands for a missing file. Raises InvalidRules for an invalid one.
     """
-    import tomlkit  # It is slow to import, and most programs set no rules.
-
     if content is None:
         content = f"version = {VERSION}\n".encode()
     try:

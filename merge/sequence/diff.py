@@ -1,7 +1,5 @@
 """Two-way diff of sequences of hashable elements."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Pair the records of two versions by a name. Each version has its records by position."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Iterable, Mapping
 

@@ -4,8 +4,6 @@ Idea.        Try each column, and each usual way to sort it, until one fits all 
 Not handled. Names of days, and the months and alphabets of other languages.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Hashable, Mapping, Sequence
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ A conflict covers whole rows if the merge can't tell which rows are the same. On
 confirm a key, so side_cost.py names it when it refuses a side.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace

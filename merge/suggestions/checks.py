@@ -1,17 +1,13 @@
 """Check a clean merge of a file. See "Lock files" in docs/reference/merging.md."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from pyvcs.merge.file.merged_file import FileConflict, MergedFile
 from pyvcs.merge.file_format import is_lock_file
 from pyvcs.merge.result import ConflictKind
-
-if TYPE_CHECKING:
-    from pyvcs.merge.documents.document import Document
+lazy from pyvcs.merge.documents.document import Document
+lazy from pyvcs.merge.suggestions.check_lock_file import lock_file_faults
 
 
 def with_checks(
@@ -41,8 +37,5 @@ def failed_checks(
     """
     if not is_lock_file(path):
         return ()
-    # The git driver starts anew for each file, and few files need this check.
-    from pyvcs.merge.suggestions.check_lock_file import lock_file_faults
-
     reasons = lock_file_faults(path, sides=sides, merged=merged, parsed=parsed)
     return tuple(FileConflict(ConflictKind.CHECK, None, reason=reason) for reason in reasons)

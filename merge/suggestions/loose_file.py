@@ -3,8 +3,6 @@
 `pyvcs merge-file`, git's driver and the function `merge_file` all take these steps.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from functools import partial
 
@@ -15,6 +13,8 @@ from pyvcs.merge.result import SideName
 from pyvcs.merge.suggestions.checks import with_checks
 from pyvcs.merge.text.conflict_markers import Labels, Style
 from pyvcs.merge.versions import Versions
+lazy from pyvcs.merge.suggestions.side_cost import choice_in, side_cost
+lazy from pyvcs.merge.suggestions.suggest_file import accept_suggestions
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,15 +39,10 @@ class LooseFile:
 
     def accept(self, merged: MergedFile) -> tuple[MergedFile, tuple[FileConflict, ...]]:
         """Accept the suggestions of a result. Return it checked, and the resolved conflicts."""
-        # git starts its driver anew for each file, and most files merge cleanly.
-        from pyvcs.merge.suggestions.suggest_file import accept_suggestions
-
         remaining, accepted = accept_suggestions(self.path, merged, like=(self.ours, self.theirs))
         return self.checked(remaining), accepted
 
     def cost_of_side(self, merged: MergedFile, side: SideName) -> SideCost | None:
         """Return why a side of a result must be refused, or None if it may be taken."""
-        from pyvcs.merge.suggestions.side_cost import choice_in, side_cost  # late, as in `accept`
-
         texts = Versions(self.base or b"", self.ours, self.theirs)
         return side_cost(choice_in(self.path, self.rules, merged, texts, side))

@@ -3,8 +3,6 @@
 pyvcs and the git driver share this module. It knows versions of a file, but no stored conflicts.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Sequence

@@ -9,8 +9,6 @@ Not handled. A conflict about one value or one row is narrow already, and you ca
              conflicts, a lock file is generated again, and `always-review` disputes every edit.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import replace

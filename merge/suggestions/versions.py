@@ -11,8 +11,6 @@ Source.      Semantic Versioning 2.0.0, section 11; PEP 440, by the library `pac
 Not handled. Ranges with a hyphen, such as `1.0 - 2.4`, and versions in the URL of an archive.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from pathlib import PurePosixPath

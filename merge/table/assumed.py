@@ -13,8 +13,6 @@ add conflicts. Rows are numbered from 1, including the header.
 False
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import replace
 

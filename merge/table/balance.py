@@ -1,7 +1,5 @@
 """Find a running total that both sides of a table keep, and that their merge would break."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from itertools import filterfalse, islice, pairwise, product

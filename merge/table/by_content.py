@@ -8,8 +8,6 @@ Cost.        A diff for each side, and at most one pass over the base for each c
 Not handled. A row that was moved, and edited beyond recognition, counts as deleted and added.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Container, Hashable, Iterable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Write a cell for people, so that diffs and warnings name a row in the same way."""
 
-from __future__ import annotations
-
 import json
 import re
 

@@ -7,8 +7,6 @@ Cost.        Linear in the rows. Only those that differ are compared cell by cel
 Not handled. Cells that depend on each other, like a length and a unit.
 """
 
-from __future__ import annotations
-
 from codecs import BOM_UTF8
 from collections.abc import Collection, Hashable, Iterator, Mapping, Sequence
 from functools import cached_property

@@ -6,8 +6,6 @@ Idea.        The result has the columns that no side dropped. Two things can go 
 Cost.        Nothing if the headers are equal, and otherwise a few passes over the rows.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator
 from itertools import permutations

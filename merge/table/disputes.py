@@ -8,8 +8,6 @@ Invariant.   Both sides of that conflict have all other edits of ours and theirs
 Cost.        Linear in the rows.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from functools import partial
 from itertools import takewhile

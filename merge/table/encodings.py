@@ -3,8 +3,6 @@
 Other texts aren't converted, because they may declare their encoding, as XML does.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from contextlib import suppress

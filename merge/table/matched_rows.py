@@ -1,7 +1,5 @@
 """The rows of three versions of a table, once it is known which of them are the same."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from itertools import pairwise, permutations, zip_longest

@@ -9,8 +9,6 @@ Result.      Chunks of lines, so all that handles conflicts of lines handles the
 Source.      Dolt, which merges tables with a key by cells, and counts the rows of the others.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Cache a method's results in its object, and still free that object as soon as it is unused."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import cache, partial
 from types import MethodType

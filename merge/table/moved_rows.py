@@ -7,8 +7,6 @@ Cost.        Linear in the size of the table.
 Not handled. A row that a side repeats, and an edited row whose first cell is new or not unique.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace

@@ -5,8 +5,6 @@ several columns are joined by commas. `/#12` is the row that starts on line 12, 
 name of a row without a unique key.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections import Counter

@@ -6,8 +6,6 @@ Cost.        Only the top of a text is read.
 Not handled. Without a key, a title with as many cells as the table counts as the header.
 """
 
-from __future__ import annotations
-
 import re
 from codecs import BOM_UTF8
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Present the rows of a table as records, so that disputed_cards.py can find the moved ones."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from pyvcs.merge.json.lists.disputed_cards import Position

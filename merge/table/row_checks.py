@@ -4,8 +4,6 @@ Each check stands alone, and looks only at values, never at the names of columns
 the lines conflict. docs/reference/wrong-merges.md has examples of what they miss.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator

@@ -7,8 +7,6 @@ Cost.        O(n log n). Only the rows near both sides' changes are searched for
 Not handled. If only one side sorts the table, the other's new rows aren't sorted in.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 from itertools import accumulate, groupby, pairwise
 

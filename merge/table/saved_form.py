@@ -8,8 +8,6 @@ Cost.        A look at the first rows. Only if they have changed their form, lin
 Not handled. Other formats of dates, and separators of thousands that come or go.
 """
 
-from __future__ import annotations
-
 import re
 from codecs import BOM_UTF8
 from collections import Counter

@@ -7,8 +7,6 @@ Cost.        O(n log n) in the rows, and only if one side has added a row.
 Not handled. A conversion with an offset, as from Celsius to Fahrenheit.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left, bisect_right
 from collections import defaultdict

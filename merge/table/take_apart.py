@@ -3,8 +3,6 @@
 All later steps can then rely on a header in the first row, and on one delimiter.
 """
 
-from __future__ import annotations
-
 import re
 from codecs import BOM_UTF8
 from collections.abc import Iterable, Sequence

@@ -8,8 +8,6 @@ Cost.        That of by_content.py, and twice that if a column was replaced.
 Not handled. Cells that depend on each other, like a length and a unit.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Container, Hashable

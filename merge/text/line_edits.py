@@ -10,8 +10,6 @@ Result.      The same text if ours and theirs are swapped.
 Not handled. Moves, as in diff3.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence

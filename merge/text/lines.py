@@ -4,8 +4,6 @@ Documents merge as text with LF. The merged one gets back the encoding, the byte
 line endings of its versions. If one side changed any of these, it gets the new ones.
 """
 
-from __future__ import annotations
-
 import re
 from codecs import BOM_UTF8
 from collections.abc import Iterable, Sequence

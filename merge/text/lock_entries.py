@@ -11,8 +11,6 @@ Result.      Chunks of lines. If both sides are sorted as their tool sorts, the 
 Not handled. Whether the result has exactly the packages that the project needs.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import chain

@@ -9,8 +9,6 @@ Result.      The same pieces if ours and theirs are swapped, except that their s
 Not handled. A line that has kept few of its words. It stays in one piece with its like.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from collections.abc import Set as AbstractSet

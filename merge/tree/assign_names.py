@@ -9,8 +9,6 @@ The contents never decide which entry keeps the name. Otherwise, the two files c
 whenever one of them is edited.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 

@@ -7,8 +7,6 @@ Cost.        A version is only split into cells if somebody has changed the rest
 Not handled. A conflict about several rows, or about the header. Its writers are found by lines.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache, cached_property

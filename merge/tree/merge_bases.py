@@ -9,8 +9,6 @@ Not handled. The moves of items that a merge base has added or edited. They get 
              No move counts in a list that is declared `appended`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
@@ -24,6 +22,7 @@ from pyvcs.merge.json.value_rules import FileRules, Path
 from pyvcs.merge.tree.file_history import FileHistory
 from pyvcs.merge.tree.side import MergeStore
 from pyvcs.objects.oid import Oid
+lazy from pyvcs.merge.documents.read_document import parse_if_valid
 
 
 def with_merge_bases(
@@ -53,8 +52,6 @@ class _StoredBases:
 
     def strings_at(self, path: Path) -> Iterator[str]:
         """Yield the string that each version has at a path, if it has one."""
-        from pyvcs.merge.documents.read_document import parse_if_valid  # late, as below
-
         for content in self._contents():
             document = parse_if_valid(self._path, content)
             with suppress(KeyError):
@@ -75,9 +72,6 @@ class _StoredBases:
             yield (blob and self._objects.blob_up_to(blob, MAX_MERGE_BYTES)) or b""
 
     def _items_in(self, content: bytes) -> set[str]:
-        # A `sync` that merges no contents needs no readers of documents.
-        from pyvcs.merge.documents.read_document import parse_if_valid
-
         document = parse_if_valid(self._path, content)
         values = () if document is None else all_values(document.value)
         return {canonical_text(item) for each in values if isinstance(each, list) for item in each}

@@ -8,8 +8,6 @@ Invariant.   Taking the hidden side of every hunk gives the merge, which also ha
              save, except where both have changed the same thing.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 

@@ -6,8 +6,6 @@ Cost.        We parse each version of the document since the side was written; i
              the wrong writer, whose next edit would replace it (see latest_sides.py).
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import takewhile

@@ -1,7 +1,5 @@
 """One change of a value, and the comparison of two versions that finds it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import Any, NamedTuple, Protocol
 

@@ -3,8 +3,6 @@
 All values become text, so that 7 in JSON equals 7 in a table. A missing value is "".
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Sequence
 from datetime import date, datetime, time
@@ -26,6 +24,7 @@ from pyvcs.merge.table.keyed_table import KeyedTable
 from pyvcs.merge.table.named_rows import NamedRows, text_of
 from pyvcs.merge.table.preamble import index_of_name
 from pyvcs.merge.text.lines import decode_text
+lazy from pyvcs.merge.documents.load_yaml import load_yaml_data
 
 _WRITTEN_PLAINLY = frozenset({str, int, date, time})
 
@@ -124,8 +123,6 @@ def _load(path: bytes, content: bytes, name: str) -> Any:
         raise InvalidDocument(f"not UTF-8 at byte {error.start:,}") from None
     if name == "toml":
         return load_toml(text, parse_float=str)
-    from pyvcs.merge.documents.load_yaml import load_yaml_data  # PyYAML is slow to import.
-
     return load_yaml_data(text)
 
 

@@ -1,7 +1,5 @@
 """Compare two versions of a file by value, and undo selected changes."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 
 from pyvcs.errors import CannotWrite, InvalidDocument, Refused
@@ -11,6 +9,11 @@ from pyvcs.merge.rules.rules import declared_key
 from pyvcs.merge.values.change import Change, Comparison
 from pyvcs.merge.values.selector import Selector, literal, on_one_line
 from pyvcs.paths.tree_paths import display
+lazy from pyvcs.merge.documents.read_document import parse_document
+lazy from pyvcs.merge.file.merge_document import with_toml_keys
+lazy from pyvcs.merge.table.named_rows import TableKey
+lazy from pyvcs.merge.values.documents import DocumentComparison
+lazy from pyvcs.merge.values.tables import TableComparison
 
 _MAX_LISTED = 4
 
@@ -34,9 +37,6 @@ def compare(
     selectors = [Selector.parse(pointer) for pointer in selected]
     # Each of the two formats needs only its own parser.
     if format_of(path) == "table":
-        from pyvcs.merge.table.named_rows import TableKey
-        from pyvcs.merge.values.tables import TableComparison
-
         if is_binary(old or b"") or is_binary(new or b""):
             raise InvalidDocument(
                 f"{display(path)} has no rows, because a version is binary or in UTF-16",
@@ -51,9 +51,6 @@ def compare(
         except InvalidDocument as error:
             problem = f"{display(path)} has no rows: {error.args[0]}"
             raise InvalidDocument(problem, hint="save it with LF or CRLF") from None
-    from pyvcs.merge.documents.read_document import parse_document
-    from pyvcs.merge.values.documents import DocumentComparison
-
     try:
         after = None if new is None else parse_document(path, new)
         before = None if old is None else parse_document(path, old, like=after)
@@ -63,8 +60,6 @@ def compare(
             hint="a pointer needs a table, or a valid JSON, YAML, TOML or INI file",
         ) from None
     if format_of(path) == "toml" and (parsed := [each for each in (before, after) if each]):
-        from pyvcs.merge.file.merge_document import with_toml_keys  # loads the merge engine
-
         rules = with_toml_keys(rules, parsed)
     return DocumentComparison(before, after, rules, selectors, is_reversed=is_reversed)
 

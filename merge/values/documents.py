@@ -7,8 +7,6 @@ Invariant.   Whichever changes are undone, a moved value is in exactly one of it
 Not handled. Comments, and the order of keys. A value without an id that was both moved and edited.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from collections import Counter, defaultdict

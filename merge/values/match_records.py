@@ -9,8 +9,6 @@ Not handled. Without a key, a new record counts as a deleted one if all other fi
              it has taken its place or the records were sorted. An edit looks just the same.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping

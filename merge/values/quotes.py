@@ -4,8 +4,6 @@ In YAML, `"no"` and `no` are the same value for us, but not for all loaders. In 
 string look alike, too. A writer that finds no text to copy chooses the quotes by itself.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from operator import attrgetter

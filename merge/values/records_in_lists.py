@@ -1,7 +1,5 @@
 """Find the key and the fields of the items in a list, so that `match_records` can match them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Hashable
 from functools import cache
 

@@ -1,7 +1,5 @@
 """A pointer in which `*` stands for any text in a step, as in rules. `~2` is a literal star."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from fnmatch import fnmatchcase

@@ -4,8 +4,6 @@ Invariant.   An edited cell or a new row keeps its value. It only gets the old *
              the separator, line ending, encoding and decimal mark.
 """
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 

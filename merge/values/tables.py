@@ -4,8 +4,6 @@ Invariant.   A restored cell gets its old bytes. No other cell, and no line endi
 Not handled. The order of rows and columns, quotes, blank rows, and the lines above the header.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Collection, Hashable, Iterator, Sequence

@@ -7,8 +7,6 @@ Cost.        Linear in the changed files that have a rule, their targets, and th
              to a changed one. An older tree is read only if the newer one has violations.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field

@@ -13,8 +13,6 @@ its old or its new value, never a mix. If the system fails (disk full, no permis
 the call raises OSError, and no key changes.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
 from contextlib import AbstractContextManager

@@ -6,8 +6,6 @@ directory is flushed, too. If a process is killed, its `tmp-…` files stay behi
 removes them.
 """
 
-from __future__ import annotations
-
 import math
 import os
 import stat

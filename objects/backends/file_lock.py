@@ -5,8 +5,6 @@ have no such locks. There, the lock is a folder next to the file, which a killed
 behind, like git's lock files.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import sys

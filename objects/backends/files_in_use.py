@@ -5,8 +5,6 @@ keeps a file open or mapped only while it reads it, and so do virus scanners. So
 enough to wait for a moment and try again.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import time

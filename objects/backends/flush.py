@@ -1,11 +1,10 @@
 """Flush files to disk, so that they survive a power failure. All of pyvcs flushes here."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Collection
 from contextlib import suppress
+lazy from ctypes import CDLL
 
 from pyvcs.objects.backends.files_in_use import retry_if_in_use
 
@@ -67,7 +66,5 @@ def _flush_disk(descriptor: int) -> bool:
     """Flush the whole disk of an open file, and return whether that worked. Only Linux can."""
     with suppress(ImportError):
         if sys.platform == "linux":
-            from ctypes import CDLL  # takes longer to load than flushing a few files
-
             return bool(CDLL(None).syncfs(descriptor) == 0)
     return False

@@ -11,13 +11,12 @@ Not handled. Windows has neither O_NOFOLLOW nor `dir_fd`, so there is only the c
 Source.      git's CVE-2022-39253, and CVE-2024-32021, which was a race against such a check.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import stat
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+lazy from shutil import rmtree
 
 from pyvcs.errors import HardLinked, UnsafeFile
 from pyvcs.objects.backends.files_in_use import retry_if_in_use
@@ -90,8 +89,6 @@ class Folder:
 
     def remove_folder(self, name: str) -> None:
         """Remove a folder with all that is in it."""
-        from shutil import rmtree  # It loads three compression libraries.
-
         with self._locate(name) as (last, parent):
             rmtree(last, dir_fd=parent)
 

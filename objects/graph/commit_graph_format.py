@@ -6,8 +6,6 @@ a file that is cut off has no incomplete commit. Lines are valid up to the first
 Only this module knows the layout; `commit_graph` gives the lines their meaning.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from math import ceil
 from struct import Struct

@@ -15,8 +15,6 @@ A node is one of its own ancestors, as in git.
     missing, wants {5}, haves {2}: 3, 4, 5
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from heapq import heapify, heappop, heappush
 from typing import Any

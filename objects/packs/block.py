@@ -10,8 +10,6 @@ follows up to MAX_STEPS of them.
           <- part 2
 """
 
-from __future__ import annotations
-
 import struct
 from collections.abc import Callable, Collection, Mapping
 from compression import zstd

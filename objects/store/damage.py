@@ -4,8 +4,6 @@ The store knows only oids, so it can't tell the user which file is affected. A c
 path reads the object inside `with reading_file(path):`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 

@@ -4,8 +4,6 @@ Most commits and trees have a common form, which a regular expression can valida
 others are decoded, and encoded again to compare. A chunk list must add up to its blob.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Mapping
 from functools import lru_cache

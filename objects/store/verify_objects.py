@@ -1,7 +1,5 @@
 """Verify stored objects: their hashes, and their format by the same rules as received ones."""
 
-from __future__ import annotations
-
 from pyvcs.errors import ObjectMissing
 from pyvcs.objects import codec
 from pyvcs.objects.commit import CommitFacts

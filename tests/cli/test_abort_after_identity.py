@@ -1,7 +1,5 @@
 """If you give up a merge, the keys that you tried with `resolve --identity` go with it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

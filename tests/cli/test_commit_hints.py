@@ -4,8 +4,6 @@ Each story plays in a home folder with an untracked diary. A step is a command o
 `FILE=TEXT` to write a file, or `away FILE` to move it out of the folder.
 """
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import NamedTuple

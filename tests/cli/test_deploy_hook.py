@@ -1,7 +1,5 @@
 """The hook `deploy` after `sync`."""
 
-from __future__ import annotations
-
 import json
 import os
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A side keeps the undisputed cells of its row. If it can't, `resolve` names them."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

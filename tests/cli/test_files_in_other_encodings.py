@@ -1,7 +1,5 @@
 """A file that is not in UTF-8 is never misread, and each message about it names the cause."""
 
-from __future__ import annotations
-
 from functools import partial
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Names and contents from others stay data, in each program and loader that gets them."""
 
-from __future__ import annotations
-
 import re
 import threading
 from http.server import BaseHTTPRequestHandler, HTTPServer

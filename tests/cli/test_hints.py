@@ -1,7 +1,5 @@
 """A hint is written for a terminal. A traceback shows it, or other advice for a program."""
 
-from __future__ import annotations
-
 import ast
 import pickle
 import re

@@ -1,7 +1,5 @@
 """After any merge, `pyvcs conflicts` names the missing `identity`, in a hint that works."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

@@ -1,7 +1,5 @@
 """A short command makes all imports lazy. Elsewhere, only those that say `lazy` wait."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 

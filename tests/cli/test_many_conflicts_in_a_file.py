@@ -1,7 +1,5 @@
 """The steps after a merge don't compare or hash more for each conflict if a file has more."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The work of a command grows with the size of a document, and not with conflicts times size."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

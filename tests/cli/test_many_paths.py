@@ -1,7 +1,5 @@
 """A shell's `*` can name thousands of files, so no command compares each path with each file."""
 
-from __future__ import annotations
-
 import pytest
 
 from support.counted_work import counted_calls

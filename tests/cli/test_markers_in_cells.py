@@ -1,7 +1,5 @@
 """Markers stay markers after a spreadsheet has saved them, but a mention of one is only text."""
 
-from __future__ import annotations
-
 import csv
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Each way to a merge merges a large file once, and parses only one of its versions in full."""
 
-from __future__ import annotations
-
 from collections import Counter
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The keys and file names that others choose neither fake output, nor change what a hint does."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

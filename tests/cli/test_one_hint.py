@@ -3,8 +3,6 @@
 The table crosses each command that can stop with each kind of conflict.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Mapping

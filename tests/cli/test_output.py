@@ -1,7 +1,5 @@
 """Output: what others wrote can't change the terminal."""
 
-from __future__ import annotations
-
 import os
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`-o` writes through your own symlinks, but through none that a commit could have brought."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

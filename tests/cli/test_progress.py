@@ -1,7 +1,5 @@
 """The progress bar: on a terminal after a second, removed at the end; nothing in a pipe."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

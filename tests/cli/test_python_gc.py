@@ -1,7 +1,5 @@
 """Commands collect garbage rarely. Services must not, or they would run out of open files."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The work for each commit of a rebase hardly grows with what upstream has changed."""
 
-from __future__ import annotations
-
 from collections import Counter
 from pathlib import Path
 

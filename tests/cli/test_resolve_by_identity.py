@@ -1,7 +1,5 @@
 """`resolve --identity` asks only once, in every format and after every way to merge."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

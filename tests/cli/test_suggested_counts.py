@@ -1,7 +1,5 @@
 """No suggestion takes two equal increments of a counter for one, whoever asks for it."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any, NamedTuple

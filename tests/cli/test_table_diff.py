@@ -1,7 +1,5 @@
 """`diff` names the rows and columns of a table. `|` ends a line."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """One `pyvcs watch` in the wrong folder doesn't send your home folder."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from pathlib import Path

@@ -4,8 +4,6 @@ A new way is a line in `WAYS`, and a new guard a function in `GUARDS`. Each cell
 `EXCEPTIONS` says why not. Then it must fail, so that no reason outlives its cause.
 """
 
-from __future__ import annotations
-
 import shlex
 import shutil
 import sys

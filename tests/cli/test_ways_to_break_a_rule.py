@@ -3,8 +3,6 @@
 A new way is a line in `WAYS`. Each adds a member of the team "blue" to the branch.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 from collections.abc import Callable

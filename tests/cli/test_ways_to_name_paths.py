@@ -3,8 +3,6 @@
 A cell either acts on exactly the right file, or fails and changes nothing.
 """
 
-from __future__ import annotations
-
 import shutil
 from dataclasses import dataclass
 from pathlib import Path

@@ -4,8 +4,6 @@ A new way is a line in `WAYS`. Each starts on an automatic merge, which nobody c
 a git repository in which git verifies every commit.
 """
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Git's settings and options for signatures do what they do in git, or are refused with a hint."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

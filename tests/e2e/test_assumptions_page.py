@@ -1,7 +1,5 @@
 """Each note and its rules in docs/reference/wrong-merges.md are true, and the help agrees."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A server behind Debian's nginx with its default settings, on a link that dies after 3 MB."""
 
-from __future__ import annotations
-
 import random
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """Conflicts in the cells of a table, from the merge to their resolution. `|` ends a line."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

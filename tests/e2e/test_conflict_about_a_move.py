@@ -1,7 +1,5 @@
 """If you move an item that a colleague deletes, you both learn who did what, and can choose."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

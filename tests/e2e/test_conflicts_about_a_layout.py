@@ -4,8 +4,6 @@ Ann removes the column `bin`, while Bob adds a product with a bin. In these tabl
 row.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from itertools import product

@@ -1,7 +1,5 @@
 """A conflict that comes from changed YAML aliases names that cause, and offers usable sides."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

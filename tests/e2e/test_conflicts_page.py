@@ -1,7 +1,5 @@
 """docs/guides/conflicts.md: its first example, and each way that it offers to resolve one."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The defences of the guides to deploying: the script that checks signatures, and the ssh key."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

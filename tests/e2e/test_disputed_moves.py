@@ -1,7 +1,5 @@
 """A card that the sides have in different lists is one conflict, however you resolve it."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Merges of YAML and lock files, as a person types them."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

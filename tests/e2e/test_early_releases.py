@@ -3,8 +3,6 @@
 The samples come from the history of this repository. Up to 0.7.0, `.env` is erased in them.
 """
 
-from __future__ import annotations
-
 import shlex
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """docs/guides/git-hosts.md, typed as it stands. git redirects the URL of the host to a folder."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

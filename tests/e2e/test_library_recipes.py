@@ -1,7 +1,5 @@
 """The migration in examples/, and what the guides to the library recommend."""
 
-from __future__ import annotations
-
 import ast
 import asyncio
 import runpy

@@ -1,7 +1,5 @@
 """Each arrow of the diagram in docs/internals/architecture.md leads to the state that it shows."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

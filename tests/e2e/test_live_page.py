@@ -1,7 +1,5 @@
 """The example in docs/guides/live.md of a program that runs on another machine."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The checklist for a lost or stolen machine in docs/reference/security.md works as printed."""
 
-from __future__ import annotations
-
 import re
 import shlex
 import shutil

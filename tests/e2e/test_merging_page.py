@@ -1,7 +1,5 @@
 """docs/reference/merging.md predicts merges, and its conflicts and their rules are real."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """One person stays on the real 0.10.0, whose engine merges tables and records differently."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

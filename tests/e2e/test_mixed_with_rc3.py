@@ -1,7 +1,5 @@
 """One person stays on the real 1.0.0rc3, which asks about tables and lists that we merge."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Releases up to 1.0.0rc7 stored a disputed move as two conflicts, and can't resolve ours."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

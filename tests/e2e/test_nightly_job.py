@@ -1,7 +1,5 @@
 """The nightly job of docs/reference/scripting.md, run by a real shell."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

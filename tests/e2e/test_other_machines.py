@@ -1,7 +1,5 @@
 """Real watchers tell each other that they hold files back, or have stopped."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

@@ -1,7 +1,5 @@
 """Real trees survive `init`, `commit` and `clone`: no guard loses or refuses their files."""
 
-from __future__ import annotations
-
 import filecmp
 import os
 import shutil

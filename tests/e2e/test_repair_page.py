@@ -1,7 +1,5 @@
 """docs/guides/repair.md, typed as it stands, on a disk that loses a commit."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """You understand the conflict about a missed migration, and resolve it for all."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The examples of docs/reference/rules.md and of `pyvcs help rules` merge as they say."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from textwrap import dedent

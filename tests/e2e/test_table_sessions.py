@@ -1,7 +1,5 @@
 """Longer sessions with tables and pointers, which the guides only describe."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """docs/guides/tables.md and values.md, typed as they stand."""
 
-from __future__ import annotations
-
 import re
 from datetime import datetime
 from pathlib import Path

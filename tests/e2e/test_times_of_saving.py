@@ -1,7 +1,5 @@
 """A conflict between two times of saving names the rule that settles it, wherever you meet it."""
 
-from __future__ import annotations
-
 import json
 from datetime import UTC, datetime
 from pathlib import Path

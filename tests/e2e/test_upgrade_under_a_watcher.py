@@ -1,7 +1,5 @@
 """If pyvcs is replaced under a running watcher, the watcher says so, and damages nothing."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

@@ -4,8 +4,6 @@ Until her first `add`, 0.9.0 and 0.10.0 committed everything, and hid what `mv` 
 That `add` wrote the setting commit.all. With or without it, there is nothing to convert.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The guide to watching shows what a watcher prints, and its reference what counts as a secret."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`pyvcs watch --install` and `--uninstall`, under a real systemd."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

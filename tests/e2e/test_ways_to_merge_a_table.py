@@ -1,7 +1,5 @@
 """A table merges the same way, whichever command or function merges it."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

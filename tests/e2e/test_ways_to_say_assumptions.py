@@ -1,7 +1,5 @@
 """Every way to merge says what it has assumed. The ways are crossed with the kinds."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """The example web app, behind a real server: its endpoints, and its form in two browsers."""
 
-from __future__ import annotations
-
 import runpy
 from collections.abc import Iterator
 from pathlib import Path

@@ -3,8 +3,6 @@
 Ann needs 500 g of flour, and Bob 0.6 kg. Her side of the amount gives 500 kg.
 """
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

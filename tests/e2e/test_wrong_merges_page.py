@@ -1,7 +1,5 @@
 """The wrong merges that docs/reference/wrong-merges.md describes, and their remedies."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Real processes on one directory: they race, and they are killed at any moment."""
 
-from __future__ import annotations
-
 import random
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """A filter that is killed, or finds the disk full, at any change of a file loses nothing."""
 
-from __future__ import annotations
-
 import errno
 import os
 from pathlib import Path

@@ -4,8 +4,6 @@ Each save adds to a counter and appends a record. A worker writes into its journ
 to send, and sends that again after a crash. This file is also the program of the workers.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import random

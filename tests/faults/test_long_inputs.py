@@ -4,8 +4,6 @@ Nothing counts the steps of a pattern. But in quadratic time, each of these inpu
 So it is enough that the work ends. A signal stops it otherwise, also inside a pattern.
 """
 
-from __future__ import annotations
-
 import signal
 from collections.abc import Callable
 from pathlib import Path

@@ -3,8 +3,6 @@
 When exactly a server fails is up to chance, but the assertions hold for every moment.
 """
 
-from __future__ import annotations
-
 import signal
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor

@@ -3,8 +3,6 @@
 Which requests cross is up to chance, but the assertions hold for every order.
 """
 
-from __future__ import annotations
-
 import random
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress

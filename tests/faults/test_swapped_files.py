@@ -1,7 +1,5 @@
 """No link or FIFO in a peer or a storage makes a command change or leak your files, or hang."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Three watchers, each behind its own sshd, are disturbed in the middle of their syncs."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

@@ -1,7 +1,5 @@
 """A watcher and a server stop at a signal, whatever lock the interrupted code holds."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A clean merge says what it assumed, and with `strict`, each such assumption is a conflict."""
 
-from __future__ import annotations
-
 from collections import Counter
 from itertools import combinations, permutations
 from random import Random

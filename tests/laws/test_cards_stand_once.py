@@ -1,7 +1,5 @@
 """No answers lose or double a card with an id, on a board or in an outline of cards in cards."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 The lists are short, and have few different values, so that the edits of the sides often meet.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Hashable

@@ -1,7 +1,5 @@
 """After a clean merge of a list, each comment is still at its item."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from itertools import count

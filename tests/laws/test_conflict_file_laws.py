@@ -1,7 +1,5 @@
 """Law 4 for each form of conflict file: it holds the markers, has two sides, and outlives edits."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

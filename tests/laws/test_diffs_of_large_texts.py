@@ -4,8 +4,6 @@ Texts of the real size would be slow to generate, and would rarely meet an edge 
 tests shrink the sizes at which the quicker way begins.
 """
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Iterator
 from contextlib import contextmanager

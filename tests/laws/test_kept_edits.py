@@ -1,7 +1,5 @@
 """A clean merge keeps every edit in its place. If it can't, there is a conflict."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from random import Random

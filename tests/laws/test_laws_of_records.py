@@ -3,8 +3,6 @@
 A new format is a line in `FORMATS`, and a new law a function in `LAWS`. Each cell must hold.
 """
 
-from __future__ import annotations
-
 import csv
 import json
 import tomllib

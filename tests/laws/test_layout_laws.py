@@ -1,7 +1,5 @@
 """The separate conflicts of a table give the same results as the one block of its markers."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from itertools import permutations, product

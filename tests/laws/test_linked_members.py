@@ -3,8 +3,6 @@
 Taking one side throughout then gives you the linked members of that side.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import tomllib

@@ -4,8 +4,6 @@ Each edit writes a unique word. After each sync, we compare the files with what 
 and done. This check never merges, so it shares no mistake with the engine.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter

@@ -1,7 +1,5 @@
 """What the buttons of an editor make of the markers that `pyvcs merge` writes into a document."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from itertools import product

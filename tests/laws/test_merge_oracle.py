@@ -5,8 +5,6 @@ edited one. `make oracle` reports the rates. The limits here are far from them, 
 a merge that got much worse, and not an unlucky seed.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 
 import pytest

@@ -1,7 +1,5 @@
 """Two people merge the same branch, each in a commit of their own, and still converge."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Law 4: a file shows the same person's side at all of its conflicts."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Sequence

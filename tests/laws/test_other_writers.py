@@ -6,8 +6,6 @@ Law.         Each edit is in her final files or in an open conflict, unless its 
 Method.      Each edit writes a word in capitals that no other edit has. Ann works on /k of a.json.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

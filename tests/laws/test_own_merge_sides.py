@@ -1,7 +1,5 @@
 """Right after your own command, `--ours` and `--theirs` work for every conflict that it made."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from random import Random

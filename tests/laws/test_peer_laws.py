@@ -1,7 +1,5 @@
 """The list of peers joins in any order, any number of times, and only news travels."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

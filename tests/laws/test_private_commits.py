@@ -1,7 +1,5 @@
 """Law 3: a commit that only you have changes no merge, even if a conflict file names it."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Another replica gets only what shared refs reach, however the objects are packed."""
 
-from __future__ import annotations
-
 import shutil
 from contextlib import suppress
 from pathlib import Path

@@ -4,8 +4,6 @@ The last two tests show the exceptions. Each record has a title that nobody edit
 it whatever happens to its id.
 """
 
-from __future__ import annotations
-
 from itertools import permutations
 from operator import attrgetter
 from random import Random

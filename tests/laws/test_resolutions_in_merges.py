@@ -1,7 +1,5 @@
 """A resolution counts the same, whether it is inside a merge commit or on top of one."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from random import Random
 

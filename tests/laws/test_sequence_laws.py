@@ -1,7 +1,5 @@
 """The laws of diff and diff3 on drawn sequences (docs/internals/guarantees.md 5)."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 import pytest

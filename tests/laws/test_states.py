@@ -6,8 +6,6 @@ Method.      The states are the rows of the table in docs/internals/architecture
              the file `f`, in which each author writes a word into a line of their own.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -4,8 +4,6 @@ Each account has a `login` of its own, and each edit writes that login into the 
 So a result shows by itself whether an edit went astray. All other members are there to mislead.
 """
 
-from __future__ import annotations
-
 import json
 import tomllib
 from collections.abc import Callable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """What holds for every merge of a CSV or TSV file."""
 
-from __future__ import annotations
-
 import csv
 import io
 from collections import Counter

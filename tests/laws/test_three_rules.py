@@ -1,7 +1,5 @@
 """The three rules by which documents merge, and their prices (docs/internals/guarantees.md 6)."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from collections.abc import Callable

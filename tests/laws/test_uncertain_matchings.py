@@ -1,7 +1,5 @@
 """A conflict in an unrelated record, or about the order elsewhere, takes no question away."""
 
-from __future__ import annotations
-
 import json
 import re
 from itertools import permutations

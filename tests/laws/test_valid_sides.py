@@ -1,7 +1,5 @@
 """Taking a side never makes a valid document invalid, even if it had to merge by lines."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

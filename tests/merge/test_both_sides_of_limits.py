@@ -3,8 +3,6 @@
 See also json/test_json_limits.py, documents/test_limits.py and tree/renames/test_rename_limits.py.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

@@ -1,7 +1,5 @@
 """Replicas under different Pythons merge the same commits to the same bytes."""
 
-from __future__ import annotations
-
 import glob
 import json
 import os

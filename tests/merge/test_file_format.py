@@ -1,7 +1,5 @@
 """The format of a file, and binary files."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.merge.file_format import format_of, is_binary

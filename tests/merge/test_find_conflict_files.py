@@ -1,7 +1,5 @@
 """The search for conflict files needs little memory, whatever a tree repeats."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.merge.conflicts.find_files import MAX_BYTES_OF_PATHS, find_conflict_files

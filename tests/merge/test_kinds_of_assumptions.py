@@ -1,7 +1,5 @@
 """Each kind of assumption has its place, rules that confirm it, and rules that ask instead."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
 from typing import Any, get_args

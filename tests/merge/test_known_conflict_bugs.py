@@ -1,7 +1,5 @@
 """Conflicts that lose or double an edit, while they are open or when you resolve them."""
 
-from __future__ import annotations
-
 import json
 from contextlib import suppress
 

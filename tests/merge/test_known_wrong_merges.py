@@ -1,7 +1,5 @@
 """Rare merges: some that must conflict, and the limits whose files have two ordinary meanings."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """A command parses a large document once, and the library shares no values between calls."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.errors import InvalidDocument

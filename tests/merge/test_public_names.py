@@ -1,7 +1,5 @@
 """The library door `pyvcs.merge`: complete and pure."""
 
-from __future__ import annotations
-
 import inspect
 
 import pytest

@@ -1,7 +1,5 @@
 """`make replay` judges the merges of a git repository."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A merge commit names the files whose conflicts it has resolved."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

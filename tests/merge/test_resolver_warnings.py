@@ -1,7 +1,5 @@
 """A resolver that names a side, or forgets its `return`, gets a warning."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.merge import Side, merge_json

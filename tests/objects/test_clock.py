@@ -1,7 +1,5 @@
 """The hybrid logical clock: drawn cases from the paper's rules, and the laws of happens-before."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

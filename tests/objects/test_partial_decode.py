@@ -1,7 +1,5 @@
 """Looking into trees by their bytes: the same as decoding them."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

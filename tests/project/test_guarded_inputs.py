@@ -1,7 +1,5 @@
 """The docs name each module that starts a program or loads marshal data, with a test."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

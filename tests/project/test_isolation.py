@@ -1,7 +1,5 @@
 """The tests leave the contributor's repository alone, and don't read their settings."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

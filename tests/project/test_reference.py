@@ -1,7 +1,5 @@
 """`docs/reference/cli.md` and `docs/reference/api.md` agree with the help and the docstrings."""
 
-from __future__ import annotations
-
 import re
 
 import api_reference

@@ -1,7 +1,5 @@
 """The page about size limits has the numbers that the code has."""
 
-from __future__ import annotations
-
 from importlib import import_module
 from pathlib import Path
 

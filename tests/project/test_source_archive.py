@@ -1,7 +1,5 @@
 """The source archive has the tests, so it must also have what they and the README need."""
 
-from __future__ import annotations
-
 from support.project_files import ROOT
 
 

@@ -1,7 +1,5 @@
 """import-linter reads only import statements, so no other import may hide a cycle from it."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

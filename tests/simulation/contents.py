@@ -1,7 +1,5 @@
 """Read and write the files of a run, without any code of pyvcs: tokens, markers, documents."""
 
-from __future__ import annotations
-
 import json
 import re
 import tomllib

@@ -1,7 +1,5 @@
 """The model of a watched folder in which accidents happen; see steps/accidents.py."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """Make new files, and change them at random. Whatever is written is a new token."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from copy import deepcopy
 from random import Random

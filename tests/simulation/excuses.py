@@ -4,8 +4,6 @@ A real fault can hide behind each of these, so the summary says how often it has
 excuse that a few hundred seeds no longer need.
 """
 
-from __future__ import annotations
-
 EXCUSES = {
     # Conflicts about rows, items and columns that nobody disputes
     "open-stretch": "a change became a part of an open conflict about several rows",

@@ -1,7 +1,5 @@
 """Kill this process just before a call that writes: `python kill.py N WORDS...` runs pyvcs so."""
 
-from __future__ import annotations
-
 import gc
 import os
 import signal

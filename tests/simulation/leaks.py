@@ -7,8 +7,6 @@ A filter gives each commit a new id. These *forms* of one commit have the same a
 clock, by which the model knows them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import NamedTuple
 

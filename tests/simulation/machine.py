@@ -3,8 +3,6 @@
 pyvcs itself is not changed. Its two sources of chance in Python are: `time.time_ns`, `os.urandom`.
 """
 
-from __future__ import annotations
-
 import mmap
 import os
 import random

@@ -4,8 +4,6 @@ A private file has a mark, such as `p1201q`, by which the checks know it at any 
 store. It has no tokens: other checks would miss them in commits. Nor do ignore files.
 """
 
-from __future__ import annotations
-
 import re
 from fnmatch import fnmatchcase
 from pathlib import PurePosixPath

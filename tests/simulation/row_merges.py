@@ -1,7 +1,5 @@
 """Read the versions of a table, or of a list without ids, that meet in a merge commit."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Shrink a run with a fault to the few steps that cause it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 from simulation.play import Step, play

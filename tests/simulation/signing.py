@@ -1,7 +1,5 @@
 """Runs in which everybody signs their commits, with the real ssh-keygen."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey

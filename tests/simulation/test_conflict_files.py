@@ -1,7 +1,5 @@
 """The simulation reads conflict files with code of its own, which must agree with pyvcs."""
 
-from __future__ import annotations
-
 import json
 
 from simulation.conflict_files import questions_in

@@ -4,8 +4,6 @@ Each sync stops wherever it would wait for the network, and goes on only when a 
 real time passes: a wait with a time limit ends at once, since nothing else could run meanwhile.
 """
 
-from __future__ import annotations
-
 import os
 import random
 import threading
@@ -22,7 +20,7 @@ from pyvcs.ext.watch.reporter import Reporter
 from pyvcs.ext.watch.watcher import Watcher, WatchOptions
 from pyvcs.replica import Replica
 from pyvcs.state.remote import Remote
-from pyvcs.sync.peer.transports import open_url
+from pyvcs.sync.peer import client
 from pyvcs.sync.peer.transports.local import LocalTransport
 from support.waiting import PATIENCE_SECONDS
 
@@ -83,7 +81,7 @@ class SlowSync:
     def go_on(self) -> None:
         """Run the thread until it waits for the network again, or ends."""
         with pytest.MonkeyPatch.context() as patch:
-            patch.setattr(open_url, "open_transport", _connect)
+            patch.setattr(client, "open_transport", _connect)
             self._its_turn.release()
             self._wait_for_turn()
 
@@ -198,5 +196,5 @@ class RunningWatcher:
             patch.setattr(time, "sleep", lambda _: None)
             patch.setattr(random.Random, "seed", seed)
             patch.setattr(FileEvents, "_listen", lambda *_: None)  # so each round scans
-            patch.setattr(open_url, "open_transport", _connect)
+            patch.setattr(client, "open_transport", _connect)
             yield

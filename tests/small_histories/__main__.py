@@ -1,7 +1,5 @@
 """Print a table of the faults in small histories. `test_fault_counts.py` has their limits."""
 
-from __future__ import annotations
-
 import sys
 import textwrap
 import warnings

@@ -4,8 +4,6 @@ People make three or four edits. The bystander merges two of them, and then all,
 something unrelated each time. So its conflicts can have other sides than those of the merge base.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from random import Random
 

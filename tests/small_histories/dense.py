@@ -4,8 +4,6 @@ Machines that sync at random rarely resolve one conflict twice. Here the first t
 concurrent, the third sees both, and many later ones start from the same merge as a recent one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from random import Random
 

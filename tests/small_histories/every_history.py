@@ -1,7 +1,5 @@
 """Build every history up to a size. Each commit has another writer."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from itertools import combinations

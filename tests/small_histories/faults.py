@@ -1,7 +1,5 @@
 """The kinds of faults that a merge can have."""
 
-from __future__ import annotations
-
 KINDS = {
     "crash": "the merge fails",
     "lost": "a token that nobody replaced or rejected is neither shown nor in a side",

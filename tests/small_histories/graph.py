@@ -1,7 +1,5 @@
 """The questions that a merge asks about the history, answered from sets of ancestors."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 
 from pyvcs.objects.oid import Oid

@@ -1,7 +1,5 @@
 """Draw a longer history from machines that commit and sync at random."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """The model judges a merge by what people saw and did. It reads no merge base, and never merges."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 from small_histories.actions import Kind

@@ -6,8 +6,6 @@ unrelated. That merge can give a choice another form: a list that was one side a
 have a conflict in a single item, and a file that was kept may have one in its lines.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import combinations
 from random import Random

@@ -1,7 +1,5 @@
 """The shapes: each is a file, and the edits that a person can make in it."""
 
-from __future__ import annotations
-
 import json
 import re
 from abc import ABC, abstractmethod

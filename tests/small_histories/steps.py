@@ -1,7 +1,5 @@
 """A step is what a person saw and did. The model knows nothing else."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import dataclass
 from functools import cached_property

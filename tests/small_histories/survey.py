@@ -1,7 +1,5 @@
 """Count the faults in the histories that a command line asks for."""
 
-from __future__ import annotations
-
 import argparse
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence

@@ -3,8 +3,6 @@
 To see the histories of a command, run `python -m small_histories COMMAND --show` in `tests/`.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 
 import pytest

@@ -4,8 +4,6 @@ An earlier engine failed the stories with five commits. The stories for `lost` a
 show what those mean; `bystanders.py` has the histories in which an engine undid a resolution.
 """
 
-from __future__ import annotations
-
 import json
 
 import pytest

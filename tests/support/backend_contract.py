@@ -3,8 +3,6 @@
 A subclass gives a fixture `backend`: an empty one for each test.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from threading import Barrier

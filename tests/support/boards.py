@@ -1,7 +1,5 @@
 """Boards on which two people dispute the list of one card: base, ours and theirs of each."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from pathlib import Path

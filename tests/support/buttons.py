@@ -1,7 +1,5 @@
 """Press each button of each conflict card, by the requests that page/conflicts.js sends."""
 
-from __future__ import annotations
-
 import csv
 import io
 import json

@@ -1,7 +1,5 @@
 """Make conflicts between two clones, and resolve them in the owner's page."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import closing, contextmanager
 from pathlib import Path

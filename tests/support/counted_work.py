@@ -4,8 +4,6 @@ A test that says "in linear time" must not ask a clock. It gives a bound for wha
 above what there is, and far below what the fault that it guards against would take.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, SupportsIndex

@@ -4,8 +4,6 @@ It only reports, since a busy machine would fail any limit. A test's time includ
 the processes that it has waited for, but not the browser or the forks of `warm_pyvcs`.
 """
 
-from __future__ import annotations
-
 import os
 import time
 from collections import Counter

@@ -1,7 +1,5 @@
 """Real disks that can store less than a commit."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Change the files of a working tree in another process, which dies before it updates the refs."""
 
-from __future__ import annotations
-
 import multiprocessing
 import os
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Keep all tests away from the repositories, settings and clouds of the person who runs them."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

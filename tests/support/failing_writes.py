@@ -1,7 +1,5 @@
 """Run a command again and again, and let it fail at one change of a file after the other."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Find out where an edit ends up if the other side has moved files."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from support.generators.drawn_trees import Drawing

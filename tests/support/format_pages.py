@@ -1,7 +1,5 @@
 """The pages on formats in docs/formats/, and the examples that tests read from them."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Convert whole histories to and from git, as a mirror does, but without the rules of a host."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from typing import NamedTuple

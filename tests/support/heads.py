@@ -1,7 +1,5 @@
 """Commits without a working tree. On an older version, they give their branch one more head."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

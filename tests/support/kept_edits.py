@@ -9,8 +9,6 @@ table. A side that has sorted a list has moved no item in particular. And a stri
 replaced lives on in its replacement, which follows the other side's move.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import tomllib

@@ -1,7 +1,5 @@
 """A team that has leaked a secret, for the tests of `pyvcs filter`."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Commit live edits as the server does for a page."""
 
-from __future__ import annotations
-
 import json
 
 from pyvcs.ext.live.document_version import DocumentReader

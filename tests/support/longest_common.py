@@ -1,7 +1,5 @@
 """The slow but obviously correct measure of a shortest diff."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 

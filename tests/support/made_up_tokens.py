@@ -1,7 +1,5 @@
 """Access tokens for tests. They are built at run time, so that no file of ours has one."""
 
-from __future__ import annotations
-
 from random import Random
 from string import ascii_letters, digits
 

@@ -1,7 +1,5 @@
 """A storage in memory. It keeps the same contract as the others: see test_storages.py."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Collection
 

@@ -6,8 +6,6 @@ mentions is that of the file. Another block shows the message, in which `...` st
 A `.pyvcs.toml` above the versions is in force, and those below them are rules to try.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from pathlib import Path

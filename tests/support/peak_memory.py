@@ -1,7 +1,5 @@
 """How much memory a process took at most: source of a function for child processes of tests."""
 
-from __future__ import annotations
-
 import sys
 
 import pytest

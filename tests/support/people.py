@@ -1,7 +1,5 @@
 """People with repositories on a disk, for tests of what they do."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

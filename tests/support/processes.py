@@ -1,7 +1,5 @@
 """Stop and kill processes, on POSIX and on Windows."""
 
-from __future__ import annotations
-
 import os
 import select
 import subprocess

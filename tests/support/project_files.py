@@ -3,8 +3,6 @@
 Everything is read from source, nothing is imported, so that it works on a planted tree too.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Mapping
 from dataclasses import dataclass

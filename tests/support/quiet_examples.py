@@ -3,8 +3,6 @@
 The hooks of conftest.py can't do this: they don't apply to the pages, which are outside of tests/.
 """
 
-from __future__ import annotations
-
 import warnings
 from collections.abc import Iterator
 

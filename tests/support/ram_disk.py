@@ -4,8 +4,6 @@ The tests make thousands of small repositories, and pyvcs flushes all that it wr
 in memory saves them that wait. `make test-disk` runs the tests that need a real disk.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import tempfile

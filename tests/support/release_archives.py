@@ -1,7 +1,5 @@
 """The samples that each release has written. fixtures/releases has one archive for each."""
 
-from __future__ import annotations
-
 import atexit
 import shutil
 import tempfile

@@ -19,8 +19,6 @@ a repository, a merge commit, its base and a path. PATH then has each clone as O
 
 # ruff: noqa: T201
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

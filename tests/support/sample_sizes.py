@@ -1,7 +1,5 @@
 """Divide the sample of a test among `make test`, `make test-slow` and `make fuzz`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 import pytest

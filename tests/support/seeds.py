@@ -1,7 +1,5 @@
 """The seeds of the laws. They are always the same, unless `make fuzz` sets $PYVCS_SEED."""
 
-from __future__ import annotations
-
 import os
 
 SEED = int(os.environ.get("PYVCS_SEED", "0"))

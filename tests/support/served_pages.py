@@ -1,7 +1,5 @@
 """Fixtures for the pages of a repository that a test fills itself."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, closing
 from pathlib import Path

@@ -1,7 +1,5 @@
 """People who sign their commits with real ssh keys, with pyvcs or with git."""
 
-from __future__ import annotations
-
 import shlex
 import shutil
 import subprocess

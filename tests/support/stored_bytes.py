@@ -1,7 +1,5 @@
 """Search every file below a folder for some bytes, also inside whatever is compressed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from compression import zstd
 from contextlib import suppress

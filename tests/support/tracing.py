@@ -4,8 +4,6 @@ The garbage collector waits until the block has ended, so that a hook never sees
 other code.
 """
 
-from __future__ import annotations
-
 import gc
 import sys
 from collections.abc import Callable, Iterator

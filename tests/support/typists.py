@@ -1,7 +1,5 @@
 """People who type in a live text through the API of a server, as live.js does it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from itertools import count
 from random import Random

@@ -1,7 +1,5 @@
 """Make a file or folder impossible to replace, also for root, who ignores permissions."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

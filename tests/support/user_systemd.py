@@ -1,7 +1,5 @@
 """A real `systemd --user`, also on a machine that was not booted with systemd. Needs root."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from collections.abc import Iterator, Mapping

@@ -7,8 +7,6 @@ The fork has another id, parent and process group, and has imported much. So tes
 limits, terminals, namespaces, SIGSTOP or leftover processes need a real `python -m pyvcs`.
 """
 
-from __future__ import annotations
-
 import atexit
 import gc
 import marshal

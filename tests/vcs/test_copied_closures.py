@@ -1,7 +1,5 @@
 """An automatic repack copies large closures, but never damage or what should have gone."""
 
-from __future__ import annotations
-
 import random
 from pathlib import Path
 

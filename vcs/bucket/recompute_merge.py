@@ -11,8 +11,6 @@ Cost.        One canonical merge. A rev comes from a client, so we only merge co
              none an ancestor of another.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from pyvcs.errors import RevisionUnknown

@@ -9,8 +9,6 @@ Cost.        Two more writes. The commit of an attempt that loses stays in the b
 Not handled. A service without conditional writes, on which each attempt wins.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pyvcs.errors import ConnectionLost

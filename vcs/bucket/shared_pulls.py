@@ -5,8 +5,6 @@ Invariant.   A read only relies on a pull that began after the read had joined, 
 Cost.        A read that joins during a pull waits for that one, and then for the next.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from threading import Lock

@@ -1,7 +1,5 @@
 """Reject a manual conflict resolution that leaves a data file invalid, as with a duplicate key."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from pyvcs.conflicts.removed_markers import unmarked_conflicts
@@ -13,6 +11,9 @@ from pyvcs.merge.file_format import WITHOUT_VALUES, format_of
 from pyvcs.paths.path_text import in_quotes
 from pyvcs.paths.tree_paths import is_selected
 from pyvcs.replica import Replica
+lazy from pyvcs.conflicts.plan_resolutions import conflict_file_of
+lazy from pyvcs.conflicts.planned_files import CommittedFiles
+lazy from pyvcs.merge.documents.read_document import parse_document, parse_if_valid
 
 
 def check_resolutions(replica: Replica, paths: Collection[bytes]) -> None:
@@ -30,8 +31,6 @@ def check_resolutions(replica: Replica, paths: Collection[bytes]) -> None:
 
 
 def _check_document(replica: Replica, conflict: OpenConflict, content: bytes) -> None:
-    from pyvcs.merge.documents.read_document import parse_document  # Most commits resolve nothing.
-
     try:
         if conflict.form is ConflictForm.VALUES or _has_valid_sides(replica, conflict):
             parse_document(conflict.path, content, conflict.hunk.format)
@@ -47,11 +46,6 @@ def _has_valid_sides(replica: Replica, conflict: OpenConflict) -> bool:
 
     If it doesn't, as with a YAML template, the user's resolution can't be required to parse either.
     """
-    # Most commits resolve nothing, and needn't load the engine.
-    from pyvcs.conflicts.plan_resolutions import conflict_file_of
-    from pyvcs.conflicts.planned_files import CommittedFiles
-    from pyvcs.merge.documents.read_document import parse_if_valid
-
     commit = replica.refs.position.commit
     if conflict.form is not ConflictForm.LINES or commit is None:
         return False

@@ -1,7 +1,5 @@
 """Refuse a side of stored conflicts that would drop undisputed edits. `side_cost` decides that."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 from itertools import islice

@@ -1,7 +1,5 @@
 """Find what a file has now at the position of a conflict, which may have been edited since."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import cache
 

@@ -1,7 +1,5 @@
 """Find the merge rules for a file in conflict. Suggestions for a stored conflict need them."""
 
-from __future__ import annotations
-
 from pyvcs.merge.documents.document import Document
 from pyvcs.merge.file.merge_document import with_toml_keys
 from pyvcs.merge.file_format import format_of

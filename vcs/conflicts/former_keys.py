@@ -1,7 +1,5 @@
 """Find the old name of a key that one side renamed, while the other edited its value."""
 
-from __future__ import annotations
-
 from pyvcs.conflicts.describe import ConflictDetails
 from pyvcs.merge.conflicts.conflict import ConflictForm
 from pyvcs.merge.conflicts.value_hunks import decode_value, document_value

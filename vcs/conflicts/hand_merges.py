@@ -1,7 +1,5 @@
 """Use the text that a person has merged by hand in a conflict file, if that is unambiguous."""
 
-from __future__ import annotations
-
 from codecs import BOM_UTF8
 
 from pyvcs.conflicts.plan_resolutions import check_stays_valid

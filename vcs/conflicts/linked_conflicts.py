@@ -5,8 +5,6 @@ earlier versions of that file tell `disputed_cards` which conflicts belong toget
 itself tells how they were answered.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Hashable, Iterator, Mapping, Sequence
 from itertools import islice, takewhile

@@ -8,8 +8,6 @@ Invariant.   Each change of a side ends up in the file, or in a new conflict wit
 Not handled. A conflict with more than two sides stays as it is.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace

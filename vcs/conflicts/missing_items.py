@@ -4,8 +4,6 @@ Ann keeps a moved item, and Bob deletes it. The merge of their choices reopens t
 list lacks the item, so its address leads nowhere. Usually, that means that somebody has edited it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace

@@ -6,8 +6,6 @@ the record needs an id that is no number, and that no other record had in the ve
 As a second check, the value there must be one of the sides. The conflict file stays as it is.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from functools import cache, cached_property, partial

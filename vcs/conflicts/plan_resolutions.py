@@ -5,8 +5,6 @@ only deleted if you choose a side that deleted it, and no other resolution keeps
 to move to a path that another file occupies, that other file is renamed to make room.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from functools import cache, partial
@@ -52,6 +50,8 @@ from pyvcs.paths.path_text import in_quotes
 from pyvcs.paths.tree_paths import folder_of, folders_above
 from pyvcs.queries.revision import commits_of_side
 from pyvcs.replica import Replica
+lazy from pyvcs.conflicts.costly_sides import check_cards_in_lines, check_sides
+lazy from pyvcs.conflicts.linked_conflicts import check_cards
 
 type SideChoice = Literal["base", "ours", "theirs", "both"]
 """A side by its role. choose_sides.py selects one by its number or its author instead."""
@@ -193,9 +193,6 @@ def plan_resolutions(
     remaining = remaining or {}
     checked = {} if force else {each: sides[each] for each in sides if each not in remaining}
     if checked:
-        # A commit that closes conflicts takes no side, so it needn't load this.
-        from pyvcs.conflicts.costly_sides import check_cards_in_lines, check_sides
-
         for group in by_conflict_file(files.replica, checked):
             file = conflict_file_of(files, group[0])
             check_sides(files, file, {conflict: sides[conflict] for conflict in group})
@@ -213,8 +210,6 @@ def plan_resolutions(
             if own := {each: checked[each] for each in group if each in checked}:
                 check_cards_in_lines(files, own, before)
     if checked:
-        from pyvcs.conflicts.linked_conflicts import check_cards  # late, as above
-
         for group in by_conflict_file(files.replica, resolved):
             if group[0].form in (ConflictForm.VALUES, ConflictForm.LINES):
                 answers = {conflict: checked.get(conflict) for conflict in group}

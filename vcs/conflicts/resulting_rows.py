@@ -3,8 +3,6 @@
 A side keeps the other's edits of the same row. So `500,g` against `0.6,kg` can give `500,kg`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 

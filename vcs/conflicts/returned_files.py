@@ -6,8 +6,6 @@ machine, her untracked copy now blocks the update of that path. Running `rm --ca
 both problems.
 """
 
-from __future__ import annotations
-
 from pyvcs.conflicts.open_conflicts import conflicts_without_pointers
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.merge.result import ConflictKind

@@ -6,8 +6,6 @@ Idea.        To take a side for a cell is to give that cell to the base and to a
 Not handled. A part of a value in a document, of a deleted row, or of a conflict of several rows.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from functools import cache, cached_property, partial

@@ -5,8 +5,6 @@ and name a commit of your private branch in it. So a commit counts only if those
 conflict can read it anyway, or if your own command has just merged it.
 """
 
-from __future__ import annotations
-
 from functools import cache, cached_property
 
 from pyvcs.merge.conflicts.conflict import ConflictSide

@@ -4,8 +4,6 @@ A conflict in JSON covers a whole string. If Ann and Bob dispute an amount while
 end, only one side has her words. Taking another one must not drop them.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from itertools import combinations

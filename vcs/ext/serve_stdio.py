@@ -1,7 +1,5 @@
 """`pyvcs serve --stdio`: the other end of a sync over ssh."""
 
-from __future__ import annotations
-
 import os
 import select
 import sys
@@ -17,6 +15,7 @@ from pyvcs.sync.peer.push_rules import ALL_RIGHTS, READ_ONLY
 from pyvcs.sync.peer.transports.pipe import serve_pipe
 from pyvcs.sync.protocol.messages import News, failure_of
 from pyvcs.sync.protocol.session import Role, SyncSession
+lazy from pyvcs.ext.wait_for_news import WaitingServer
 
 
 def serve_stdio(
@@ -38,8 +37,6 @@ def serve_stdio(
 
     @cache
     def waiter() -> Callable[[News], News]:
-        from pyvcs.ext.wait_for_news import WaitingServer  # A sync needn't load file events.
-
         server = WaitingServer(address, may_write=not read_only)
         Thread(target=_after_hangup, args=(incoming, server.changes.close), daemon=True).start()
         return server.answer

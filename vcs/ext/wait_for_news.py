@@ -5,8 +5,6 @@ Idea.        File events only say when to look. Without them, we look once a sec
              a process for each client. The look at the end of a wait finds what events have missed.
 """
 
-from __future__ import annotations
-
 import os
 import time
 from collections.abc import Callable, Iterable

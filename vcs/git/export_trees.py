@@ -1,7 +1,5 @@
 """Convert our trees and files to those of git, to export them or only to learn their hashes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 

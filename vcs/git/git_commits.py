@@ -10,8 +10,6 @@ Result.      `to_ours` and `to_git`. The `claimed_...` functions read the extra 
              can write. Only git_hashes.py calls them, and decides whether they are true.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple

@@ -12,8 +12,6 @@ Cost.        An import records the hashes as it goes. Commits that arrived by a 
              continues from there.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
 from pathlib import Path

@@ -11,8 +11,6 @@ Result.      All tables are caches. Each has sorted rows of a hash and an oid, a
              follows.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator

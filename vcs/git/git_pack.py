@@ -4,8 +4,6 @@ Source.      gitformat-pack(5): a header with the number of objects; for each ob
              size in 7-bit groups and a zlib stream; and the SHA-1 of all this.
 """
 
-from __future__ import annotations
-
 import zlib
 from collections.abc import Iterable
 from hashlib import file_digest

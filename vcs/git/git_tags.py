@@ -1,7 +1,5 @@
 """Convert annotated tags from git, and back to the same bytes: docs/formats/git.md."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from pyvcs.errors import InvalidObject

@@ -5,8 +5,6 @@ The commit records each such change, and each unusual mode, as a `TreeOverride`,
 restores the original tree. Trees are converted in pieces, each only once: see `tree_pieces`.
 """
 
-from __future__ import annotations
-
 import stat
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace

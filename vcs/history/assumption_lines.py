@@ -9,8 +9,6 @@ An assumption reaches the user in three steps:
        and prints one line at its end, before the hint.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 

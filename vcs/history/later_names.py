@@ -7,8 +7,6 @@ Idea.        Go back to a merge base, and from there forward, one commit at a ti
 Cost.        A lookup for each commit in between, and a comparison of trees where the file changed.
 """
 
-from __future__ import annotations
-
 from itertools import pairwise
 from typing import NamedTuple
 

@@ -18,8 +18,6 @@ Cost.        Usually nothing. One pass over the commit graph at the first sync w
 Format.      docs/formats/filters.md. vcs/ext/filter/ has the code that rewrites a history.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections import defaultdict

@@ -8,8 +8,6 @@ Invariant.   A path that any commit has listed is created for its owner only. A 
 Cost.        Each commit is read once, when an update first creates a file after it has arrived.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable
 from contextlib import suppress
 from typing import Any, NamedTuple

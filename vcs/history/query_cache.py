@@ -4,8 +4,6 @@ Every key contains the id of a commit, and the history of a commit never changes
 become stale, and a commit, a repack or a filter needn't invalidate any. Nothing is written to disk.
 """
 
-from __future__ import annotations
-
 from collections import OrderedDict
 from collections.abc import Hashable
 from threading import Lock

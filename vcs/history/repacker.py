@@ -13,8 +13,6 @@ Cost.        `auto_repack` copies each object a logarithmic number of times: see
 Source.      git gc, and git gc --auto.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from itertools import takewhile

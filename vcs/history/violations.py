@@ -1,21 +1,16 @@
 """List the violations of stored commits, and word them. merge/values/violations.py finds them."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Collection, Sequence
 from functools import partial
-from typing import TYPE_CHECKING
 
 from pyvcs.merge.file_format import RULES_PATH
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import commit_differences, file_at
 from pyvcs.paths.path_text import printable
-
-if TYPE_CHECKING:
-    from pyvcs.merge.values.violations import Snapshot, Violation
+lazy from pyvcs.merge.values.violations import Snapshot, Violation, violations
 
 MAX_SHOWN_PER_RULE = 3
 
@@ -33,8 +28,6 @@ def may_refuse(store: ObjectReader, commit: Oid | None) -> bool:
 
 def snapshot_of(store: ObjectReader, commit: Oid | None) -> Snapshot:
     """Return the files of a commit. None has no files."""
-    from pyvcs.merge.values.violations import Snapshot  # It loads the parsers.
-
     return Snapshot(
         lambda: (file.path for file in commit_differences(store, None, commit)),
         partial(read_in, store, commit),
@@ -47,8 +40,6 @@ def violations_in(
     """Return the violations of a commit, except those that one of the commits `since` has, too."""
     if not re.search(rb"unique|refers-to|identity", read_in(store, commit, RULES_PATH) or b""):
         return []
-    from pyvcs.merge.values.violations import violations  # It loads the parsers.
-
     changed = {each.path for old in since for each in commit_differences(store, old, commit)}
     older = [snapshot_of(store, old) for old in since]
     files = snapshot_of(store, commit)

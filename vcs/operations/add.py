@@ -1,7 +1,5 @@
 """Stage and unstage changes: `add` and `reset PATH`. refs/stage.py has the staging area itself."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Collection, Sequence
 
@@ -51,6 +49,8 @@ from pyvcs.transaction import recover_checkout, transaction
 from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.skip_record import record_forced
 from pyvcs.worktree.skipped import skipped_summaries
+lazy from pyvcs.operations.commit import commit_worktree
+lazy from pyvcs.operations.resolve.in_worktree import resolve
 
 
 def add(
@@ -113,8 +113,6 @@ def add(
         if links := set(held_behind_links(scan, [change.path for change in changes]).values()):
             _commit_links(replica, links)
         if in_conflict:
-            from pyvcs.operations.resolve.in_worktree import resolve  # loads the merge engine
-
             resolved = resolve(replica, *sorted(in_conflict)).done
         if links or in_conflict:
             scan = WorktreeScan(replica, replica.refs.index, named, forced)
@@ -140,8 +138,6 @@ def add(
 
 def _commit_links(replica: Replica, links: Collection[bytes]) -> None:
     """Commit the symlinks behind which newer files wait. Only a commit can move those aside."""
-    from pyvcs.operations.commit import commit_worktree  # `add` rarely needs it
-
     commit_worktree(replica, f"Replace {some_paths(sorted(links))} by a symlink", links)
 
 

@@ -4,8 +4,6 @@ For `checkout --ours` and `--theirs`, git reads the sides of a conflict from its
 from the commits that the merge in progress combines: see steps/merge_in_progress.py.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 
 from pyvcs.conflicts.local_markers import write_markers

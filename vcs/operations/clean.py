@@ -1,7 +1,5 @@
 """Remove untracked files from the working tree: `pyvcs clean`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of

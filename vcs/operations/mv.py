@@ -1,7 +1,5 @@
 """Move or rename files and folders of the working tree: `pyvcs mv`."""
 
-from __future__ import annotations
-
 import posixpath
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping

@@ -1,7 +1,5 @@
 """Restore files from the staging area or a commit. `undo` recovers the overwritten edits."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
@@ -27,6 +25,7 @@ from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction, transaction
 from pyvcs.worktree.held_files import base_file, tied_among
 from pyvcs.worktree.linked_content import links_to_moved_files
+lazy from pyvcs.conflicts.local_markers import write_markers
 
 _BLANK = {oid_of(encode(text)) for text in (b"", b"\n", b"\r\n", b"\xef\xbb\xbf")}
 """What an editor leaves of a file that you have emptied."""
@@ -69,8 +68,6 @@ def restore(
             replica, tx, selected, revision, removes=True, stages=stages
         )
         if revision is None and (conflicts := draft_conflicts(replica)):
-            # This import loads the merge engine.
-            from pyvcs.conflicts.local_markers import write_markers
 
             def is_reopened(conflict: OpenConflict) -> bool:
                 # If you took the side that the file showed, only its conflict file has changed.

@@ -1,7 +1,5 @@
 """Remove files, or stop tracking them: `pyvcs rm`. Uncommitted edits are never lost."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence

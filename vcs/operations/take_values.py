@@ -4,8 +4,6 @@ To restore is to undo the selected changes in your file. To stage is the same th
 undoes them on the way from your file to the staged one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from functools import partial

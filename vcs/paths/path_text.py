@@ -1,7 +1,5 @@
 """Show paths to people, on one line as git does."""
 
-from __future__ import annotations
-
 import os
 import posixpath
 from collections.abc import Iterable, Sequence

@@ -3,8 +3,6 @@
 The last functions quote names for messages, and for the commands that hints suggest.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Collection, Iterable, Iterator
 from itertools import accumulate

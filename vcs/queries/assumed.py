@@ -6,8 +6,6 @@ Cost.        One merge, unless the result is in `replica.query_cache`. The code 
              commit puts it there. Nothing but speed depends on that cache.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from pyvcs.arguments import path_str
@@ -19,6 +17,8 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.tree_files import differences
 from pyvcs.replica import Replica
+lazy from pyvcs.history.virtual_base_cache import VirtualBaseCache
+lazy from pyvcs.merge.heads.virtual_bases import merge_commits
 
 _BYTES_PER_ENTRY = 300
 """Roughly what an assumption takes in memory, or an entry of the cache without any."""
@@ -47,10 +47,6 @@ def cache_assumed(replica: Replica, merge: Oid, assumed: tuple[Assumption, ...])
 
 
 def _merge_again(replica: Replica, oid: Oid) -> tuple[Assumption, ...]:
-    # Only a merge needs the merge engine.
-    from pyvcs.history.virtual_base_cache import VirtualBaseCache
-    from pyvcs.merge.heads.virtual_bases import merge_commits
-
     overlay = OverlayStore(replica.store)
     commit = replica.store.commit(oid)
     parents = parents_in_merge_order(replica.history, commit)

@@ -6,8 +6,6 @@ Cost.        That of blaming lines, with one more element for each commit that a
              of. An element for each cell would cost as many times more as there are columns.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Find the commit that set each value of a document."""
 
-from __future__ import annotations
-
 from pyvcs.merge.json.json_diff import leaf_pointers
 from pyvcs.merge.json.value import ABSENT, Json
 from pyvcs.merge.values.selector import Selector

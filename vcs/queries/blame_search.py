@@ -17,8 +17,6 @@ Not handled. Elements that were moved or copied within a file, except items of J
              A value that was set in an invalid version is blamed on the next valid one.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Collection, Container, Hashable, Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Find the files that `pyvcs check` reads: those of a revision, or on disk, in pyvcs or in git."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -9,8 +9,6 @@ Invariant.   Each change differs from `before` to `after` exactly as its commit 
              A commit comes before its ancestors.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from typing import NamedTuple
@@ -19,6 +17,7 @@ from pyvcs.history.commit_history import CommitHistory
 from pyvcs.merge.json.equality import equal_values
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.objects.oid import Oid
+lazy from pyvcs.merge.json.merge_json import merge_values
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,8 +103,6 @@ def as_last_edit(change: ValueChange, value: SideValue) -> ValueChange | None:
         and isinstance(after, dict | list)
     ):
         return None
-    from pyvcs.merge.json.merge_json import merge_values  # Most histories need no merge engine.
-
     undone = merge_values(base=after, ours=value, theirs=before)
     redone = merge_values(base=before, ours=undone.value, theirs=after)
     has_edits = undone.is_clean and redone.is_clean and equal_values(redone.value, value)

@@ -1,10 +1,9 @@
 """Parse times: `2026-11-23 09:26`, `@1700000000 +0100`, `3 days ago`."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from datetime import datetime, timedelta, timezone
+lazy from email.utils import parsedate_to_datetime
 
 from pyvcs.errors import Usage
 from pyvcs.objects.commit import Timestamp
@@ -84,8 +83,6 @@ def _calendar(word: str) -> datetime | None:
     """Parse a date; return None if it doesn't exist."""
     with suppress(ValueError):
         return datetime.fromisoformat(word)
-    from email.utils import parsedate_to_datetime  # loads much of `email` and `socket`
-
     with suppress(ValueError, TypeError, OverflowError):
         return parsedate_to_datetime(word)
     return None

@@ -1,7 +1,5 @@
 """Read the values of a document in its versions, and follow them from one to another."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from pyvcs.errors import InvalidDocument, PathUnknown

@@ -1,7 +1,5 @@
 """Find a hook, and decide whether it may run. Only hooks.py runs one."""
 
-from __future__ import annotations
-
 import os
 
 from pyvcs.replica import Replica

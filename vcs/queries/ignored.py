@@ -1,7 +1,5 @@
 """List what ignore rules leave out of commits: `pyvcs status --ignored`."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import dataclass
 

@@ -4,8 +4,6 @@ All commands use this matcher, except `filter`: its patterns are stored and sent
 so their meaning can't depend on the files that you have.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass

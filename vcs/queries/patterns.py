@@ -5,8 +5,6 @@ pattern stands only for those files that the command would also take from a fold
 `*` that the shell has expanded, as far as we can recognize it.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress

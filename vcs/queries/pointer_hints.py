@@ -1,7 +1,5 @@
 """Say what someone may have meant by a pointer that fits nothing in a table."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from difflib import get_close_matches
 

@@ -4,8 +4,6 @@ Nothing is read or loaded unless files were both deleted and added. If a file ca
 renames are found: the list is still true without them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 
 from pyvcs.errors import PyvcsError
@@ -14,6 +12,9 @@ from pyvcs.objects.store.tree_files import Difference
 from pyvcs.refs.operation_log import FileChanges
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile
+lazy from pyvcs.merge.tree.renames.detect import detect_renames
+lazy from pyvcs.merge.tree.renames.similarity import MAX_BYTES
+lazy from pyvcs.queries.diff import diff_changes
 
 
 def uncommitted_renames(replica: Replica, changes: Collection[ChangedFile]) -> dict[bytes, bytes]:
@@ -22,9 +23,6 @@ def uncommitted_renames(replica: Replica, changes: Collection[ChangedFile]) -> d
     added = [change for change in changes if change.before is None]
     if not deleted or not added:
         return {}
-    from pyvcs.merge.tree.renames.similarity import MAX_BYTES
-    from pyvcs.queries.diff import diff_changes
-
     try:
         # A large file is renamed only with equal content, so don't hash a new video in vain.
         sizes = {replica.store.blob_size(old.before.oid) for old in deleted if old.before}
@@ -55,6 +53,4 @@ def renames_among(objects: ObjectReader, changes: Iterable[Difference]) -> dict[
     added = {path: after for path, before, after in changes if after and not before}
     if not deleted or not added:
         return {}
-    from pyvcs.merge.tree.renames.detect import detect_renames
-
     return detect_renames(objects, deleted, added)

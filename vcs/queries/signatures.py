@@ -1,7 +1,5 @@
 """Check the signature of a commit, whether pyvcs or git has signed it."""
 
-from __future__ import annotations
-
 from functools import cached_property
 
 from pyvcs.errors import InvalidConfig

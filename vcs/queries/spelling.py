@@ -1,7 +1,5 @@
 """Find and undo what a spreadsheet has respelled in a changed table."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 

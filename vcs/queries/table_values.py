@@ -1,7 +1,5 @@
 """Read the rows and cells of a table in its versions, and follow them from one to another."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 
 from pyvcs.errors import InvalidDocument, PathUnknown

@@ -1,7 +1,5 @@
 """Select the changes at some pointers in several files. Each command with `--pointer` does that."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Sequence
 
 from pyvcs.errors import InvalidDocument, PathUnknown, Usage
@@ -12,6 +10,9 @@ from pyvcs.merge.values.compare import Selection, compare
 from pyvcs.merge.values.selector import Selector, literal
 from pyvcs.paths.path_text import in_quotes, path_argument, printable, some_of
 from pyvcs.queries.diff import FileDiff
+lazy from pyvcs.merge.table.keyed_table import KeyedTable
+lazy from pyvcs.merge.table.named_rows import key_of_table
+lazy from pyvcs.queries.pointer_hints import nothing_in_table
 
 
 def select_values(
@@ -70,11 +71,6 @@ def nothing_in_document(path: bytes, pointer: str) -> PathUnknown:
 def _nothing_at(file: FileDiff, pointer: str, rules: FileRules) -> PathUnknown:
     if format_of(file.path) != "table":
         return nothing_in_document(file.path, pointer)
-    # A document needs no parser for tables.
-    from pyvcs.merge.table.keyed_table import KeyedTable
-    from pyvcs.merge.table.named_rows import key_of_table
-    from pyvcs.queries.pointer_hints import nothing_in_table
-
     declared = declared_key(file.path, rules)
     table = KeyedTable(file.new() or file.old(), header_with=declared)
     return nothing_in_table(file.path, pointer, table, key_of_table(table, declared).columns)

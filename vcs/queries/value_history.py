@@ -11,8 +11,6 @@ Not handled. The history of an item of a list starts where it was last added, un
              A value that was set in an invalid version counts for the next valid one.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterator
 from dataclasses import replace
@@ -34,6 +32,8 @@ from pyvcs.queries.log import last_commit_with
 from pyvcs.queries.parents import seen_parents
 from pyvcs.queries.value_steps import Edit, OneValue, SelectedValues, Step, Tracker, Values
 from pyvcs.replica import Replica
+lazy from pyvcs.queries.document_values import DocumentValues
+lazy from pyvcs.queries.table_values import TableValues
 
 __all__ = ["ValueChange", "changes_of", "value_history"]
 
@@ -63,11 +63,7 @@ def value_history(
 def _values_of(versions: FileVersions, commit: Oid, path: bytes) -> Values[Any]:
     # Each of the two formats needs only its own parser.
     if format_of(path) == "table":
-        from pyvcs.queries.table_values import TableValues
-
         return TableValues(versions, commit, path)
-    from pyvcs.queries.document_values import DocumentValues
-
     return DocumentValues(versions, commit, path, rules_from=commit)
 
 

@@ -4,8 +4,6 @@
 usually only has to see that its value is still the same.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 from functools import lru_cache
 from typing import NamedTuple, Protocol
@@ -19,6 +17,7 @@ from pyvcs.merge.values.change import Change
 from pyvcs.merge.values.compare import compare
 from pyvcs.merge.values.selector import Selector
 from pyvcs.queries.blame_search import Elements, FileVersion, FileVersions, Suspects
+lazy from pyvcs.merge.display.row_origins import in_saved_form
 
 _STEP_BYTES = 600
 """The estimated memory for one cached step."""
@@ -150,8 +149,6 @@ class SelectedValues:
         before, after = (self._read(each) if each else None for each in (old, new))
         is_table = format_of(file.path) == "table"
         if is_table and before and after:
-            from pyvcs.merge.display.row_origins import in_saved_form  # Documents don't need it.
-
             before, after = in_saved_form(before, after) or (before, after)
         try:
             versions = compare(file.path, before, after, self._rules, at.key)

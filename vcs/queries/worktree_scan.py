@@ -1,7 +1,5 @@
 """Compare the working tree with the checked out commit."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 
 from pyvcs.errors import PathUnknown, PyvcsError, WouldOverwrite

@@ -9,8 +9,6 @@ engine and the short ids of the heads, from which bucket/recompute_merge.py can 
 again. docs/formats/storage.md specifies the format.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from typing import Self

@@ -3,8 +3,6 @@
 Linux has them in extended attributes. For macOS and Windows, we keep the system's own text form.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import re
@@ -13,6 +11,8 @@ from contextlib import suppress
 from functools import cache
 from struct import iter_unpack
 from typing import Any, cast
+lazy import ctypes
+lazy from ctypes import CDLL, c_char_p, c_int, c_void_p, get_errno, string_at
 
 type AccessLists = tuple[tuple[str, bytes], ...]
 """Names and values. It is empty if there is nothing to keep."""
@@ -56,8 +56,6 @@ if sys.platform == "win32":
 
     @cache
     def _user_sid() -> str:
-        import ctypes  # slow to load
-
         api, token = ctypes.windll.advapi32, ctypes.c_void_p(_CURRENT_PROCESS_TOKEN)
         user = (ctypes.c_void_p * 32)()  # a pointer to the SID, and room for the longest one
         needed, text = ctypes.c_ulong(), ctypes.c_wchar_p()
@@ -69,8 +67,6 @@ if sys.platform == "win32":
 
     def read_access_lists(path: bytes) -> AccessLists:
         """Return the list at a path, unless it only has what it inherits from its folder."""
-        import ctypes  # slow to load
-
         api, kind = ctypes.windll.advapi32, _DACL_SECURITY_INFORMATION
         descriptor, text = ctypes.c_void_p(), ctypes.c_wchar_p()
         # Unlike GetFileSecurityW, this also marks inherited entries that are stored without a mark.
@@ -94,8 +90,6 @@ if sys.platform == "win32":
             lists = (("sddl", _OWNER_ONLY.replace(b"OW", _user_sid().encode())),)
         if not lists or lists == read_access_lists(path):
             return True
-        import ctypes  # slow to load
-
         api = ctypes.windll.advapi32
         sddl, parsed = dict(lists).get("sddl"), ctypes.c_void_p()
         if not sddl or not api.ConvertStringSecurityDescriptorToSecurityDescriptorW(
@@ -117,8 +111,6 @@ elif sys.platform == "darwin":
 
     @cache
     def _libc() -> Any:
-        from ctypes import CDLL, c_char_p, c_int, c_void_p  # slow to load
-
         libc = CDLL(None, use_errno=True)
         for function, result, *arguments in (
             (libc.acl_get_link_np, c_void_p, c_char_p, c_int),
@@ -132,8 +124,6 @@ elif sys.platform == "darwin":
 
     def read_access_lists(path: bytes) -> AccessLists:
         """Return the list at a path."""
-        from ctypes import get_errno, string_at  # slow to load
-
         libc = _libc()
         if not (acl := libc.acl_get_link_np(path, _ACL_TYPE_EXTENDED)):
             return () if get_errno() in _NO_LIST else _UNREADABLE

@@ -1,7 +1,5 @@
 """Replace files outside the store atomically, such as settings and output files."""
 
-from __future__ import annotations
-
 import os
 import stat
 from collections.abc import Iterator

@@ -9,8 +9,6 @@ repository of an untrusted peer. A cache that we need to read there has a safe f
 and uses `body_with_checksum` and `checked_body`.
 """
 
-from __future__ import annotations
-
 import marshal
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Deployed: the result of the hook `deploy`, which tells whether it has to run again."""
 
-from __future__ import annotations
-
 import os
 from dataclasses import asdict, dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """Tell someone who runs pyvcs in a checkout of git what to do instead."""
 
-from __future__ import annotations
-
 import os
 import posixpath
 import re

@@ -4,8 +4,6 @@ For example, a peer could commit `release.tar` as a link to `../.bash_aliases`. 
 to `release.tar` would then overwrite that file, so `check_output_path` refuses such a path.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 

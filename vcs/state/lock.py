@@ -5,8 +5,6 @@ Readers don't lock. Another thread of the same process has to wait, too. A forke
 lock until it closes the file or exits.
 """
 
-from __future__ import annotations
-
 import os
 import time
 from collections.abc import Iterator

@@ -11,8 +11,6 @@ operations/remotes/other_machines.py has the functions that send and receive sum
 when to call them.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Collection, Mapping

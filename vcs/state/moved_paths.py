@@ -4,8 +4,6 @@ The operation log has only the files, which don't show whether their whole folde
 The file `moved-paths` has a list of `[operation number, command, [[old path, new path], ...]]`.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Read who may use a file or folder, and give a new one the same permissions."""
 
-from __future__ import annotations
-
 import os
 import stat
 import sys

@@ -1,7 +1,5 @@
 """Recognize the folders whose content is only for you."""
 
-from __future__ import annotations
-
 import os
 import stat
 import sys

@@ -4,8 +4,6 @@ On Windows, they start as with Git for Windows: commands are written for `sh`, s
 interpreter after `#!`, and the programs that come with git count as installed.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import re

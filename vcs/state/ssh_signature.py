@@ -3,8 +3,6 @@
 ssh-keygen does all the cryptography, so every key that works with git works here, also in an agent.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """StateFile: the one way to read and write the small JSON files of a repository."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Open the right kind of `Connection` for a remote."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager
 
@@ -15,6 +13,11 @@ from pyvcs.sync.connection import Connection, ConnectOptions
 from pyvcs.sync.keys import check_may_be_unencrypted
 from pyvcs.sync.results.filter_mismatch import explain_mismatch
 from pyvcs.sync.steps.integrate import store_objects
+lazy from pyvcs.sync.git import connection as git
+lazy from pyvcs.sync.peer import client
+lazy from pyvcs.sync.peer.transports.pipe import SshUrl
+lazy from pyvcs.sync.storage import connection as storage
+lazy from pyvcs.sync.tokens import token_for
 
 
 @contextmanager
@@ -62,8 +65,6 @@ def _open(
         check_no_secret(remote.address)
         is_storage = remote.is_storage_now()
     if isinstance(remote, Http | Git):
-        from pyvcs.sync.tokens import token_for  # A sync with a folder needn't load the peers.
-
         options = options._replace(token=token_for(replica, remote, options.token))
     try:
         with _open_by_kind(replica, remote, options, is_storage=is_storage) as connection:
@@ -77,8 +78,6 @@ def _open(
         raise
     except NotARepository as error:
         if isinstance(remote, Ssh):  # Only we know how you reach that machine.
-            from pyvcs.sync.peer.transports.pipe import SshUrl
-
             init = SshUrl.parse(remote.url).init_command()
             error.set_hint(error.hint.replace("pyvcs init --bare PATH", init))
         raise
@@ -87,15 +86,8 @@ def _open(
 def _open_by_kind(
     replica: Replica, remote: Remote | Replica, options: ConnectOptions, *, is_storage: bool
 ) -> AbstractContextManager[Connection]:
-    # A sync needs only one kind, and loading another would add about 5 % to its time.
     if isinstance(remote, Git):
-        from pyvcs.sync.git import connection as git
-
         return git.open_connection(replica, remote, options)
     if isinstance(remote, Remote) and is_storage:
-        from pyvcs.sync.storage import connection as storage
-
         return storage.open_connection(replica, remote, options)
-    from pyvcs.sync.peer import client
-
     return client.open_connection(replica, remote, options)

@@ -3,11 +3,8 @@
 `plan_pull` decides which, so that the caller can run a hook before any branch moves.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from pyvcs.errors import Refused
 from pyvcs.objects.oid import Oid
@@ -22,9 +19,8 @@ from pyvcs.replica import Replica
 from pyvcs.state.remote import Git, Remote
 from pyvcs.state.remote_state import RemoteState
 from pyvcs.sync.fetch import fetched_tip
-
-if TYPE_CHECKING:
-    from pyvcs.operations.rewrite.pick import Picks
+lazy from pyvcs.operations.rewrite.pick import Picks
+lazy from pyvcs.operations.rewrite.rebase import rebase
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -81,8 +77,6 @@ def pull_by_merge(replica: Replica, plan: PullPlan, *, autostash: bool = False) 
 
 def pull_by_rebase(replica: Replica, plan: PullPlan) -> Picks:
     """Put our unsent commits on top of the fetched branch. Raises the errors of `rebase`."""
-    from pyvcs.operations.rewrite.rebase import rebase  # Most pulls needn't load it.
-
     return rebase(replica, plan.revision, without=plan.dropped)
 
 

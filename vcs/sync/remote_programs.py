@@ -4,8 +4,6 @@ A sync ends its own program. But a watcher or a server exits without a sync that
 remote in another thread, and its ssh would then keep waiting, perhaps for ever.
 """
 
-from __future__ import annotations
-
 import atexit
 from collections.abc import Sequence
 from subprocess import Popen

@@ -7,8 +7,6 @@ Not handled. A bucket or a push to git can take three times as long, and a git h
              There is no timeout for a path, nor on Windows for a pyvcs repository behind ssh.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 import time

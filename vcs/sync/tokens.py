@@ -4,8 +4,6 @@ A token is sent only to the server that it is for, so each source of a token als
 peer/transports/http.py and git/host.py see to it that no redirect takes it to another one.
 """
 
-from __future__ import annotations
-
 from pyvcs.errors import InvalidConfig
 from pyvcs.queries.remotes import remote_setting
 from pyvcs.replica import Replica

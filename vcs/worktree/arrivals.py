@@ -12,8 +12,6 @@ Not handled. A file that you have both appended to and renamed, in commits after
 The record is the file `unread`, a cache. It has a text for each `Arrival`, with the ids of blobs.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import suppress
@@ -36,6 +34,7 @@ from pyvcs.state.watcher import is_watched
 from pyvcs.worktree.changes import oid_if_readable
 from pyvcs.worktree.held_files import base_file
 from pyvcs.worktree.worktree import Worktree, WorktreeEntry
+lazy from pyvcs.merge.tree.renames.detect import detect_renames
 
 MAX_FILES = 10_000
 """The record keeps the arrivals of so many files: those that were updated last."""
@@ -216,8 +215,6 @@ class Arrivals:
         added = {path: file for path, file in files.items() if file and not bases[path]}
         if not (deleted and added):
             return {}
-        from pyvcs.merge.tree.renames.detect import detect_renames  # Few updates need it.
-
         return detect_renames(self._store, deleted, added)
 
     def record_replaced(self, changed: FileChanges) -> None:

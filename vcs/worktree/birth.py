@@ -3,14 +3,13 @@
 The inode isn't enough: ext4 gives that of a deleted file to the very next new one.
 """
 
-from __future__ import annotations
-
 import os
 import struct
 import sys
 from contextlib import suppress
 from functools import cache
 from typing import Any
+lazy from ctypes import CDLL, create_string_buffer
 
 _AT_FDCWD = -100
 _AT_SYMLINK_NOFOLLOW = 0x100
@@ -26,8 +25,6 @@ def birth_ns(path: bytes) -> int:
             return os.lstat(path).st_birthtime_ns
         if sys.platform != "linux":
             return int(os.lstat(path).st_birthtime * 1e6 - 1) * 1000  # Never round it up.
-        from ctypes import create_string_buffer
-
         result = create_string_buffer(_STATX_BYTES)
         failed = _statx()(_AT_FDCWD, path, _AT_SYMLINK_NOFOLLOW, _STATX_BTIME, result)
         if not failed and struct.unpack_from("I", result)[0] & _STATX_BTIME:
@@ -38,6 +35,4 @@ def birth_ns(path: bytes) -> int:
 
 @cache
 def _statx() -> Any:
-    from ctypes import CDLL  # slow to load, and Python's own `stat` lacks this time on Linux
-
-    return CDLL(None).statx
+    return CDLL(None).statx  # Python's own `stat` lacks this time on Linux.

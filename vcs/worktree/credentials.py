@@ -7,8 +7,6 @@ Cost.        One pass to find the long words, and a fast search among them for e
              Its pattern runs only if that finds something.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import NamedTuple

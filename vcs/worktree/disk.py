@@ -8,8 +8,6 @@ Source.      git probes once, in `init`: core.ignoreCase, core.precomposeUnicode
              core.symlinks. The names are from Microsoft's "Naming Files, Paths, and Namespaces".
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import stat

@@ -5,8 +5,6 @@ not that deletion was selected. If a merge has moved that file aside, as `plan (
 a commit without this new name would lose it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
 from pyvcs.merge.conflicts.names import path_before_aside, subject_of

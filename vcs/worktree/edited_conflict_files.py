@@ -1,7 +1,5 @@
 """Recognize the conflict files that a person has edited, so that no command drops their text."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from itertools import islice
 

@@ -8,8 +8,6 @@ Cost.        Before the first checkout, each commit is compared with its parent,
              are read. Later, only changed files are. Each guess takes a fifth of a second.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping

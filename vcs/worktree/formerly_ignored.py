@@ -25,8 +25,6 @@ Not handled. A folder without committed files that is renamed before any scan. W
              the files of an ignored folder count as new if you rename that folder, as in git.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Collection, Iterable, Mapping
 from contextlib import suppress

@@ -4,8 +4,6 @@ Only git reads its settings correctly, with their comments, quotes and condition
 starting it would slow down every `status`, so we ask only if the settings may name such a file.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from codecs import BOM_UTF8

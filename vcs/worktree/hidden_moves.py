@@ -4,8 +4,6 @@ Scans don't enter such a folder, so they see only a deletion, which would remove
 other machines. A move into a folder that a rule ignores is different: you have asked for that.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from pyvcs.objects.store.object_store import ObjectStore

@@ -9,8 +9,6 @@ Format.      A temporary file with the two ids of a `Stage`, separated by a colo
              commit, an id can be empty.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from pyvcs.objects.oid import Oid

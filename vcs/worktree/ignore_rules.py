@@ -6,8 +6,6 @@ global excludes file, `.pyvcs/exclude` and `.git/info/exclude` come first. Files
 folder are always ignored.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from codecs import BOM_UTF8

@@ -6,8 +6,6 @@ Invariant.   What we know of a folder counts only while `QuietFolders` returns t
              for it, and its ignore files are equal. So any event in it makes us look again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

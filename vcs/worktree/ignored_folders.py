@@ -8,8 +8,6 @@ Cost.        One `lstat` for each ignored folder, and none for the files of an u
 Format.      Each file in the folder `ignored-folders` maps paths to the fields of `_Listing`.
 """
 
-from __future__ import annotations
-
 import marshal
 import os
 import re

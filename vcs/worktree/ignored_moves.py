@@ -17,8 +17,6 @@ Cost.        The scan supplies the stats of ignored files, and ignored_folders.p
 Format.      The cache file `ignored-files` has the two fields of `_Sightings`.
 """
 
-from __future__ import annotations
-
 import math
 import os
 import re

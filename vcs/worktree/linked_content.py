@@ -7,8 +7,6 @@ The link needn't work: that disk may be unplugged. To delete the files everywher
 aside, and leave an ordinary deletion.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Collection, Iterable
 from contextlib import suppress

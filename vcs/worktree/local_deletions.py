@@ -6,8 +6,6 @@ because they only keep a removed file if a committed rule ignores it. To delete 
 it in `pyvcs add PATH`. The same record keeps the deletions that have waited behind a symlink.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from pyvcs.merge.conflicts.names import subject_of

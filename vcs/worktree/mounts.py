@@ -1,7 +1,5 @@
 """Find the file systems that a folder is on, to tell local disks from network disks."""
 
-from __future__ import annotations
-
 import os
 import re
 from dataclasses import dataclass

@@ -15,14 +15,13 @@ Not handled. A file that another thread has opened and locked since the last of 
              long as a small read, and removes the mark of an unread file (unread.py).
 """
 
-from __future__ import annotations
-
 import os
 import stat
 import sys
 import time
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
+lazy from subprocess import DEVNULL, PIPE, Popen
 
 _REUSE_FACTOR = 20
 """How much longer we use a list of descriptors than it took to make. A server has thousands."""
@@ -112,8 +111,6 @@ def _may_lock(descriptor: int) -> bool:
 @contextmanager
 def read_by_child(path: bytes) -> Iterator[int]:
     """Yield a pipe with the content of the file at an absolute path. It ends early on an error."""
-    from subprocess import DEVNULL, PIPE, Popen  # Most commands start no program.
-
     with Popen([b"cat", path], stdin=DEVNULL, stdout=PIPE, stderr=DEVNULL) as child:
         assert child.stdout is not None
         yield child.stdout.fileno()

@@ -1,7 +1,5 @@
 """Find the files and folders that you have closed to other accounts, and remember them."""
 
-from __future__ import annotations
-
 import os
 import stat
 import sys

@@ -3,8 +3,6 @@
 No text is ever stored or sent, so each person who follows a filter has to type it.
 """
 
-from __future__ import annotations
-
 import codecs
 import hashlib
 import json

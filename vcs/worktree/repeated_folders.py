@@ -7,8 +7,6 @@ Idea.        A tree can list the same subtree under many names. Ten names for on
 Cost.        Nothing for a checkout of up to MAX_FILES, otherwise linear in the distinct folders.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from itertools import islice
 from typing import NamedTuple

@@ -3,8 +3,6 @@
 Secrets and databases need no record, because their files show them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from functools import cached_property, lru_cache

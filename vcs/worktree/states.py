@@ -8,8 +8,6 @@ files are chosen and read: in queries/taken_changes.py and operations/steps/reco
 tests/laws/test_states.py crosses every command with every state.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable
 
@@ -24,6 +22,7 @@ from pyvcs.refs.stage import staged_files, unstaged_by
 from pyvcs.worktree.changes import version_of
 from pyvcs.worktree.held_files import check_not_held
 from pyvcs.worktree.worktree import Worktree
+lazy from pyvcs.merge.file.merge_file import merge_versions
 
 MAX_COMPARED_BYTES = 8 << 20
 """The largest staged file whose changes are compared with those on disk, for a warning."""
@@ -132,7 +131,5 @@ def is_in_file(store: ObjectStore, worktree: Worktree, change: Difference) -> bo
         has_lines = wanted != old and wanted - old <= new - old and old - wanted <= old - new
         if has_lines or format_of(path) != "table":
             return has_lines
-    from pyvcs.merge.file.merge_file import merge_versions  # Most commits needn't load the engine.
-
     merged = merge_versions(path, base=base or None, ours=staged, theirs=now)
     return merged.is_clean and merged.content == now

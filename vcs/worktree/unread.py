@@ -5,8 +5,6 @@ a clock hardly ever gives. Linux replaces it at the first read, even with `relat
 leaves it alone. Other systems, and disks that don't record reads, get no marks.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable
 from contextlib import suppress

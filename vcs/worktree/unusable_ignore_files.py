@@ -1,10 +1,9 @@
 """Find the ignore files whose rules are not in force, so that private files may look new."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable
 from enum import Enum
+lazy from pathlib import Path
 
 from pyvcs.arguments import FilePath
 from pyvcs.merge.text.lines import is_utf8
@@ -75,7 +74,5 @@ def is_home_without_rules(folder: FilePath) -> bool:
 
 def contains_home(folder: FilePath) -> bool:
     """Return whether a folder is your home folder, or one above it."""
-    from pathlib import Path  # It is slow to import, and only a watched folder needs this.
-
     home = Path(os.path.expanduser("~"))
     return home.is_dir() and home.resolve().is_relative_to(Path(os.fsdecode(folder)).resolve())

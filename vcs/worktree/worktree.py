@@ -5,8 +5,6 @@ as if it could store all that a commit can: a path exists only as it is spelled,
 disk lacks is that of the commit. `disk` finds out what it lacks.
 """
 
-from __future__ import annotations
-
 import os
 import stat
 from collections.abc import Callable, Collection, Iterable, Iterator

@@ -8,16 +8,17 @@ Cost.        One `open` for each file. At most one look at all processes.
 Not handled. Programs on other machines. Windows itself refuses to replace most open files.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from contextlib import suppress
 from functools import cached_property
 from glob import iglob
 from stat import S_IWUSR
+lazy import signal
+lazy import subprocess
 
 from pyvcs.worktree.own_files import OwnFiles
+lazy from pyvcs.worktree.mounts import mounts_of
 
 MAX_LSOF_SECONDS = 20
 _LSOF = "/usr/sbin/lsof"
@@ -63,8 +64,6 @@ class Writers:
         """The device and inode of each file that `lsof` lists for writing; None if that fails."""
         if os.name == "nt":
             return None
-        import subprocess  # Most commands start no program.
-
         # These options save the time for names of hosts, ports and users, and for mapped files.
         options = ["-w", "-n", "-P", "-l", "-d", "^txt,^mem", "-F", "faDi"]
         try:
@@ -114,7 +113,6 @@ def _lease_error(path: bytes) -> OSError | None:
         return OSError("there are no leases")
     # Windows has no fcntl, and most commands don't need signal.
     import fcntl
-    import signal
 
     try:
         with open(os.open(path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK), "rb") as file:
@@ -127,7 +125,5 @@ def _lease_error(path: bytes) -> OSError | None:
 
 
 def _is_on_local_disk(path: bytes) -> bool:
-    from pyvcs.worktree.mounts import mounts_of  # It loads pathlib, which would slow `status`.
-
     mounts = mounts_of(os.fsdecode(path))
     return bool(mounts) and not any(mount.is_shared for mount in mounts)

@@ -1,7 +1,5 @@
 """`pyvcs git diff-driver`, which `git diff` runs to show documents by value."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 
@@ -14,6 +12,7 @@ from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
 from pyvcs.objects.kind import Mode
 from pyvcs.queries.diff import diff_files
+lazy from pyvcs.ext.git_driver.merge_driver import read_rules_file
 
 
 @click.command("diff-driver", hidden=True)
@@ -39,6 +38,4 @@ def diff_driver_command(session: Session, words: tuple[str, ...], color: str | N
 
 
 def _rules_files(top: str) -> list[bytes | None]:
-    from pyvcs.ext.git_driver.merge_driver import read_rules_file  # Only tables need it.
-
     return [read_rules_file(top)]

@@ -1,7 +1,5 @@
 """`pyvcs git`, and the merge driver. git starts it for each file, so it must import little."""
 
-from __future__ import annotations
-
 import os
 
 import click

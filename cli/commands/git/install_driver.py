@@ -1,7 +1,5 @@
 """`pyvcs git install-driver`, `driver-status` and `uninstall-driver`."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator, Sequence
 

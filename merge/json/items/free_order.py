@@ -9,8 +9,6 @@ Cost.        Linear in the size of the list, if it has an open order.
 Not handled. Lists in which the first match wins: they need the rule `ordered`.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Collection, Hashable, Mapping, Sequence

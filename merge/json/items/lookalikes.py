@@ -13,8 +13,6 @@ Not handled. Two forms of one thing that share no such value, like `-O2` and `-O
              further ones in that list may be missed, or join it. The list still has all items.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence

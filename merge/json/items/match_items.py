@@ -14,8 +14,6 @@ Source.      Matching in order is Myers' diff.
 Not handled. Items that got another identity, and were also moved or edited.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass

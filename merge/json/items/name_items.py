@@ -5,8 +5,6 @@ or its value, so if both sides added it, it is one item, wherever they put it. W
 only those that both sides added at the same position are the same item.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace

@@ -14,8 +14,6 @@ Not handled. A move is a deletion and an insertion. If the other side has change
              of its two positions is in conflict, the whole list is in conflict.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable, Sequence
 from typing import NamedTuple

@@ -19,8 +19,6 @@ Not handled. We can't follow a record that has no unique member. Two records wit
              for names, although they are serial.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Hashable, Iterable, Mapping, Sequence

@@ -12,8 +12,6 @@ Not handled. A replacement that keeps most unique strings, like a payment with a
              the same date and memo. Declare the rule `strict` to catch those.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable, Iterator, Mapping
 from itertools import repeat

@@ -15,8 +15,6 @@ Source.      Weights by Spärck Jones, A Statistical Interpretation of Term Spec
 Not handled. Items of which more than half was changed.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Hashable, Iterable, Iterator, KeysView, Mapping, Sequence

@@ -9,8 +9,6 @@ Cost.        Linear in the size of the lists.
 Not handled. Strings that belong to their neighbours, in a command that has no option.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Hashable, Sequence
 from typing import Literal, NamedTuple, TypeGuard

@@ -9,8 +9,6 @@ Cost.        Linear in the size of the list.
 Not handled. A date or a city can be unique by chance, so a replacement may keep a few of them.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Hashable, Iterable, Mapping, Sequence

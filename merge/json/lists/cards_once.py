@@ -9,8 +9,6 @@ Invariant.   Both sides of that conflict have the card once, so the answers of d
 Cost.        Linear in the document and its conflicts. If a card is at risk, times its depth.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable, Iterator, Mapping
 from typing import Any, NamedTuple

@@ -15,8 +15,6 @@ assumption, too.
 False
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from dataclasses import replace
 

@@ -7,8 +7,6 @@ Invariant.   The sides of one writer are never refused. This module never affect
 Cost.        Linear in the size of the conflicts, and quadratic in the number that one card is in.
 """
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence

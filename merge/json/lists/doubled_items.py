@@ -19,8 +19,6 @@ Not handled. A moved value that has no identity and was also edited. We don't ma
              cells.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple, TypeGuard

@@ -10,8 +10,6 @@ Cost.        Linear in the parts of a document that a side has changed. Only if 
 Not handled. A card whose fields have mostly changed, because each list may count its own records.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from dataclasses import replace

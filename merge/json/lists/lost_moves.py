@@ -9,8 +9,6 @@ Not handled. A side that has sorted a list, or swapped two neighbours, has picke
              within the list.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial

@@ -9,8 +9,6 @@ the order in question, so taking a side keeps all other changes. A *review* is a
 leaves the changes of both sides in the file, for a person to confirm.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Container, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace

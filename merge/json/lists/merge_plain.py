@@ -8,8 +8,6 @@ Idea.        Most such lists have distinct strings, like tags. These match by va
              If the merge creates a duplicate or look-alikes, both stay, in a `review` conflict.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Hashable
 from dataclasses import replace

@@ -8,8 +8,6 @@ Not handled. Taking a side may still drop or double a record. `merge_lists` chec
              with safe_sides.py.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 
 from pyvcs.merge.json.equality import ValueKeys, all_differ

@@ -7,8 +7,6 @@ Invariant.   The merge shows such cards as one head has them, so none is inside 
 Cost.        Linear in the number of moves, times their depth.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Hashable, Mapping, Sequence
 from graphlib import TopologicalSorter
 from typing import Any, NamedTuple, cast

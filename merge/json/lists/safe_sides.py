@@ -11,8 +11,6 @@ Not handled. Two different forms of one record, an edited record without a strin
              taking different sides in different conflicts.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable, Sequence
 

@@ -13,8 +13,6 @@ Not handled. A review is left out if it concerns only records that are in confli
              would add or remove a copy of one.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable
 from dataclasses import replace

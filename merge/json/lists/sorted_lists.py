@@ -4,8 +4,6 @@
 ignoring case. A `free` list is only sorted if it has strings that are sorted in all versions.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass

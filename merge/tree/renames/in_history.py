@@ -13,8 +13,6 @@ Not handled. Cherry-picks, rebases and stashes, whose sides have no history. Ren
              was reused, or whose new path existed in the base: both look like edits.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from graphlib import TopologicalSorter

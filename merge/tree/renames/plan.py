@@ -9,8 +9,6 @@ Cost.        Linear in the files that move.
 Source.      git merge-ort.c (`process_renames`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 

@@ -5,8 +5,6 @@ first and added the last, or shifted all. So if the numbers of a *series* (paths
 digits) have changed, equal numbers don't prove that two paths are the same file.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

@@ -10,8 +10,6 @@ Cost.        Linear in the size of the table, for each resolution.
 Not handled. We don't follow a renamed column, but look for its values in the whole row.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress

@@ -9,8 +9,6 @@ Cost.        Linear in the size of the file.
 Not handled. A changed side whose disputed parts all occur elsewhere in the result, too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from pyvcs.merge.conflicts.value_hunks import Leaf, decode_value, encode_value

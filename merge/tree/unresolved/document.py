@@ -5,8 +5,6 @@ the value of each hunk by its address, such as `["db", "port"]`. A *content* is 
 text, which is how a hunk stores its sides. A missing value has an empty content.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from copy import deepcopy

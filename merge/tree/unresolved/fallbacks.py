@@ -6,8 +6,6 @@ those cases, `merge_unlocated` decides which conflicts stay open, and `compare_r
 that two people have resolved one in different ways.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk

@@ -5,8 +5,6 @@ Idea.        Each question has a conflict file of its own (merge/conflicts/layou
              questions merge as a set: one stays until a head answers it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 
 from pyvcs.merge.conflicts.conflict import ConflictHunk, ConflictSide

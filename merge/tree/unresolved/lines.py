@@ -9,8 +9,6 @@ Invariant.   A line stays if both heads have it, or one has added it, in the tex
 Not handled. This check doesn't notice the loss of a line that also occurs elsewhere in the text.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from collections.abc import Set as AbstractSet

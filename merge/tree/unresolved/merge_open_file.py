@@ -8,8 +8,6 @@ Invariant.   If both heads changed a text file, all its line conflicts end up in
              Only the questions about the layout of a table have their own.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import filterfalse

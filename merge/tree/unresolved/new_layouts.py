@@ -3,8 +3,6 @@
 A dropped column spans the row of a disputed price, but each has an answer of its own.
 """
 
-from __future__ import annotations
-
 from pyvcs.merge.rules.rules import merge_format
 from pyvcs.merge.text.lines import LF
 from pyvcs.merge.tree.merge_entries import EntryMerge, FileEntries

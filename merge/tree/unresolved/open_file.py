@@ -1,7 +1,5 @@
 """Load a file together with the conflict files that store its unresolved conflicts."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import NamedTuple

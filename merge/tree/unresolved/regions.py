@@ -8,8 +8,6 @@ Invariant.   Concatenating the regions gives back the three texts. Each side of 
 Cost.        One diff3 of the texts, and one for each conflict file.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator, Sequence
 from collections.abc import Set as AbstractSet

@@ -17,8 +17,6 @@ Cost.        One comparison of trees for each commit of the shorter history. The
 Not handled. Rebases and stashes, whose sides have no history.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, NamedTuple
@@ -42,6 +40,11 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.damage import reading_file
 from pyvcs.objects.store.tree_files import File, file_at
 from pyvcs.objects.tree import TreeEntry
+lazy from pyvcs.merge.conflicts.layout_hunks import layout_question
+lazy from pyvcs.merge.tree.unresolved.cell_choices import ResolvedTable, contested_cells
+lazy from pyvcs.merge.tree.unresolved.choices import disputed, words_of_lines
+lazy from pyvcs.merge.tree.unresolved.document import OpenDocument
+lazy from pyvcs.merge.tree.unresolved.regions import lines_at_hunks
 
 if TYPE_CHECKING:
     from pyvcs.merge.conflicts.layout_hunks import LayoutQuestion
@@ -369,9 +372,6 @@ def _agreement(one: list[_Resolution], other: list[_Resolution]) -> Agreement | 
 def _contested_cells(
     objects: MergeStore, one: list[_Resolution], other: list[_Resolution], key: Sequence[str]
 ) -> frozenset[CellSide]:
-    # Most merges need not load the readers of tables.
-    from pyvcs.merge.tree.unresolved.cell_choices import ResolvedTable, contested_cells
-
     def tables(resolutions: Iterable[_Resolution]) -> Iterator[ResolvedTable]:
         for resolution in resolutions:
             closed = _closed_hunks(objects, resolution)
@@ -445,12 +445,6 @@ def _sides_inside(path: bytes, text: bytes, file: ConflictFile) -> Sides:
 
     What `text` now contains at each conflict is included, since the user may have edited it.
     """
-    # Most merges find no resolutions, and so need not load the readers of documents.
-    from pyvcs.merge.conflicts.layout_hunks import layout_question
-    from pyvcs.merge.tree.unresolved.choices import disputed, words_of_lines
-    from pyvcs.merge.tree.unresolved.document import OpenDocument
-    from pyvcs.merge.tree.unresolved.regions import lines_at_hunks
-
     if file.form is ConflictForm.VALUES:
         document = OpenDocument(path, text, file.format, file.hunks)
         values = {

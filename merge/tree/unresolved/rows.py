@@ -8,8 +8,6 @@ Invariant.   A conflict stays one row. With a key, its sides differ only in disp
 Not handled. If different people dispute different cells of a row, not each combination is a side.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress

@@ -4,8 +4,6 @@ Ann and Bob disagree about a price, and Cid moves that product to another shelf.
 would be a third side, and choosing a price would drop the shelf. So all sides get the shelf first.
 """
 
-from __future__ import annotations
-
 from pyvcs.merge.conflicts.siblings import Siblings
 from pyvcs.merge.table.cells import merge_by_value
 from pyvcs.merge.table.dialect import Dialect, row_ending, unquoted

@@ -11,8 +11,6 @@ Not handled. Conflicts whose file already has both changes (`order`, `review`), 
              located in a head. `merge_hunks` decides whether they stay open; the file is unchanged.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, replace
 from functools import partial

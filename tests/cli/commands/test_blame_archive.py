@@ -1,7 +1,5 @@
 """`blame` and `archive` as people type them."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

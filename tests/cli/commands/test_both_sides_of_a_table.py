@@ -1,7 +1,5 @@
 """`resolve --both` keeps both sides' new rows, and never doubles a table. `|` ends a line."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """`commit` points out a column that has only changed its spelling, and how to put it back."""
 
-from __future__ import annotations
-
 import re
 from random import Random
 

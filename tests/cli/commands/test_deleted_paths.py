@@ -1,7 +1,5 @@
 """Commands find a file that a commit has deleted."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """What people type from habit works as in git."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

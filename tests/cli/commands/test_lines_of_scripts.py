@@ -1,7 +1,5 @@
 """Options of git that scripts and hooks use."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

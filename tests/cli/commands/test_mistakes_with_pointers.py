@@ -1,7 +1,5 @@
 """After a common mistake with `--pointer`, the hint leads to what the user meant."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """`log --pointer`, the blame of cells, and `revert COMMIT -- PATH`, as people type them."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

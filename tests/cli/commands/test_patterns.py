@@ -1,7 +1,5 @@
 """A quoted pattern selects files, but is no consent to anything that needs a name."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

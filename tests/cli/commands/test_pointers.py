@@ -1,7 +1,5 @@
 """`--pointer` selects the same values in diff, restore, revert, add, commit and resolve."""
 
-from __future__ import annotations
-
 import json
 import re
 

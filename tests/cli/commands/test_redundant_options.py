@@ -1,7 +1,5 @@
 """Options of git that seem to say only what pyvcs does anyway, where that isn't so."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """`commit --patch`: people choose lines and values, and their files stay as they are."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

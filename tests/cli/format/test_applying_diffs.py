@@ -1,7 +1,5 @@
 """A diff applies in full, or the program that applies it fails."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Columns line up on a terminal, also beside wide characters."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """What `pyvcs conflicts` says about records."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

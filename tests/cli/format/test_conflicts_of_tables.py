@@ -1,7 +1,5 @@
 """A conflict in a table says what happened, and its hints fit. `|` ends a line."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Dates for people: those of `datetime`, which is not loaded for them."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta, timezone
 
 import pytest

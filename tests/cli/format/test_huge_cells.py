@@ -1,7 +1,5 @@
 """One huge cell or line doesn't flood the terminal, and its change can still be seen."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """If `docs` is both a revision and a path, each command does what git does, or refuses."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from collections.abc import Callable

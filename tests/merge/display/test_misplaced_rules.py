@@ -1,7 +1,5 @@
 """A program is warned of a rule whose field exists only at another pointer."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """An error names the `identity` rule that avoids its conflicts, and no rule that doesn't."""
 
-from __future__ import annotations
-
 import json
 from ast import literal_eval
 from typing import Any

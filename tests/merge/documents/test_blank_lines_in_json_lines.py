@@ -1,7 +1,5 @@
 """A blank line of JSON Lines is no record, and stays where it is. Here, `|` ends a line."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.errors import InvalidDocument

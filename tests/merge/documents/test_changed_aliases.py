@@ -1,7 +1,5 @@
 """If one side changes the aliases of YAML, the other's edits load as they should, or conflict."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Any

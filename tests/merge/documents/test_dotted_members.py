@@ -1,7 +1,5 @@
 """The search for dotted names of TOML skips the values without one, and misses nothing."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from random import Random
 

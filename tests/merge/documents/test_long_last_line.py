@@ -1,7 +1,5 @@
 """A long last line needs no newline. In quadratic time, these merges would take half an hour."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.merge import merge_file

@@ -1,7 +1,5 @@
 """If only lines can show a dispute, either side still has all values that nobody disputes."""
 
-from __future__ import annotations
-
 import tomllib
 
 import pytest

@@ -1,7 +1,5 @@
 """Versions that are parsed already save time, and change no answer."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from functools import partial

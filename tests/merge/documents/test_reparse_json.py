@@ -1,7 +1,5 @@
 """Parsing JSON only where it differs from another version gives what parsing all of it gives."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """A chosen value keeps the quotes and tags that decide its type for other loaders."""
 
-from __future__ import annotations
-
 import tomllib
 
 import pytest

@@ -1,7 +1,5 @@
 """A new alias of YAML leads to the value that its writer saw, with any edits of that value."""
 
-from __future__ import annotations
-
 from itertools import permutations
 from pathlib import Path
 from typing import Any

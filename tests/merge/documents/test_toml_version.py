@@ -1,7 +1,5 @@
 """Merges read TOML 1.0, whichever `tomli` is installed. `make oldest` runs this, too."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.errors import InvalidDocument

@@ -1,7 +1,5 @@
 """A document with another value: everything else keeps its bytes, in every format."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.merge.documents.document import replace_value

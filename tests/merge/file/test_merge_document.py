@@ -1,7 +1,5 @@
 """YAML and TOML merge by value: both edits are there, and every other byte is."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

@@ -1,7 +1,5 @@
 """One path merged: which kind of merge, and what it reports."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.errors import InvalidDocument

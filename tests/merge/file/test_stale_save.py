@@ -1,7 +1,5 @@
 """A save is stale if it has an own edit, nothing of what arrived, and all that this replaced."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

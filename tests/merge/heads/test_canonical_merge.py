@@ -1,7 +1,5 @@
 """Canonical merges: a pure function of the heads, flattened, over virtual bases."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from itertools import permutations

@@ -11,8 +11,6 @@ Both people merged x and y, each in their own way (m and n); then these are merg
            y <- n
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Server merges: a function of their parents, which never adds a conflict."""
 
-from __future__ import annotations
-
 from itertools import permutations
 
 import pytest

@@ -1,7 +1,5 @@
 """Virtual bases that are kept: the same merges, and no more work the longer a history is."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -1,7 +1,5 @@
 """Finding a record of a conflict again doesn't read all of every other record."""
 
-from __future__ import annotations
-
 from pyvcs.merge.json.address import IndexedList
 from pyvcs.merge.json.value import Json
 from support.counted_work import counted_calls

@@ -1,7 +1,5 @@
 """Small examples of lists that can be matched in more than one way."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.merge import merge_json

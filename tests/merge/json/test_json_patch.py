@@ -1,7 +1,5 @@
 """JSON Patch and JSON Pointer: what doesn't fit is an error, and inputs stay as they are."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """A new entry that has missed what the other side did to all the others needs a review."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """JSON pointers, as in RFC 6901."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.merge.json.pointer import join_pointer, split_pointer

@@ -1,7 +1,5 @@
 """If both sides rename a counter, its old amount counts once, and a person checks the total."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A key that one side renamed conflicts if the other side deleted it, or chose another name."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

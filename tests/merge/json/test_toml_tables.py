@@ -1,7 +1,5 @@
 """Deleting a TOML table conflicts with a change inside it, however the table is spelled."""
 
-from __future__ import annotations
-
 import tomllib
 
 import pytest

@@ -1,7 +1,5 @@
 """Unchanged records cost little. Those that are only equal for Python count as changed."""
 
-from __future__ import annotations
-
 import copy
 import json
 from enum import StrEnum

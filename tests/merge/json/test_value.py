@@ -1,7 +1,5 @@
 """Reading JSON strictly, comparing values, writing them back."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

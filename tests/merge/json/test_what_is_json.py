@@ -1,7 +1,5 @@
 """What is JSON and what is not, at the edges where parsers differ."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.errors import InvalidDocument

@@ -1,7 +1,5 @@
 """A declared rule applies, or you hear about it."""
 
-from __future__ import annotations
-
 import json
 import tomllib
 from typing import Any

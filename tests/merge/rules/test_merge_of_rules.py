@@ -1,7 +1,5 @@
 """Two people may declare identities at once, unless their rules can contradict each other."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.merge import merge_file

@@ -1,7 +1,5 @@
 """While `.pyvcs.toml` is invalid, no merge passes that its rules might have stopped."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The rule `sorted` orders numbers by their value, however they are spelled."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.merge import merge_file

@@ -1,7 +1,5 @@
 """The rule `sorted` orders records as they are after the merge."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Three-way merge of sequences: the paper's example, drawn cases, all small inputs."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.merge.result import Chunk, ChunkKind, MergedSequence

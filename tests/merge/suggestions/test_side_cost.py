@@ -1,7 +1,5 @@
 """What a side of a whole-file conflict drops, and what only looks like an undisputed edit."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

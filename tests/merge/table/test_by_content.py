@@ -1,7 +1,5 @@
 """CSV and TSV files merge by rows. In these tables, `|` ends a line."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.merge.file.merge_file import merge_versions

@@ -1,7 +1,5 @@
 """Tables with a declared key merge by cells. In these tables, `|` ends a line."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.errors import Refused

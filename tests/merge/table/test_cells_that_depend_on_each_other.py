@@ -1,7 +1,5 @@
 """The wrong merges of cells that docs/reference/wrong-merges.md admits. `|` ends a line."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.merge import merge_file

@@ -1,7 +1,5 @@
 """Choosing a side of a title, a header or a first row leaves the rows below it as they are."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs import Identity, Repository

@@ -1,7 +1,5 @@
 """A table's rows end at line feeds outside quotes, whatever other bytes they have."""
 
-from __future__ import annotations
-
 from pyvcs.merge.table.dialect import Dialect
 
 DIALECT = Dialect(b"id,name\n")

@@ -3,8 +3,6 @@
 Each group has changes that must conflict, beside similar ones that must merge. A space ends a row.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.merge import Merged, merge_file

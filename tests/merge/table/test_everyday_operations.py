@@ -3,8 +3,6 @@
 No merge may be wrong, a true dispute must be a conflict, and few other pairs may be one.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 from collections import Counter

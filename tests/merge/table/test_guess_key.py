@@ -1,7 +1,5 @@
 """A guessed key is proposed unless names move between its values. A space ends a line."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.merge.table.guess_key import key_to_propose

@@ -4,8 +4,6 @@ Each example shows a sign that makes us ask, beside a change without that sign, 
 In these tables, `|` ends a line.
 """
 
-from __future__ import annotations
-
 from operator import attrgetter
 from typing import NamedTuple
 

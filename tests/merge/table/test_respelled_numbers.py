@@ -1,7 +1,5 @@
 """A number that a program has merely saved gives way to an edit. A lone 3.10 -> 3.1 is an edit."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

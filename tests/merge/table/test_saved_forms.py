@@ -1,7 +1,5 @@
 """A table as people save or type it merges like a clean one. In these tables, `|` ends a line."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from operator import attrgetter
 

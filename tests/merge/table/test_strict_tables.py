@@ -1,7 +1,5 @@
 """The rules `strict` and `ordered` make a table ask more, and an `order` says what may stay."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

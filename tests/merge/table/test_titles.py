@@ -1,7 +1,5 @@
 """Below a title, a new row never keeps the old columns in silence. Other tables merge as always."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.merge import Merged, merge_file

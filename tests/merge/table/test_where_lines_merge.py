@@ -1,7 +1,5 @@
 """Git merges these tables, but has a row or an id twice. In these tables, a space ends a row."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.merge import Merged, merge_file

@@ -1,7 +1,5 @@
 """A table with a key and `whole` or `together` has the protection of both. `|` ends a line."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

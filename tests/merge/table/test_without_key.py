@@ -1,7 +1,5 @@
 """Cells and columns merge without a declared key, if no check objects. `|` ends a line."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.merge import Merged, merge_file

@@ -1,7 +1,5 @@
 """The driver `sentences`. In the examples, a slash stands for a line break."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """A line that one side has moved neither survives its deletion nor is doubled by another move."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.merge import Merged, merge_file

@@ -1,7 +1,5 @@
 """A merge by words writes no number that neither side wrote."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.merge import Merged, merge_json

@@ -1,7 +1,5 @@
 """A line of a note stays under its headings and items. In the examples, a slash ends a line."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import combinations, count
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """In a note, an underlined heading keeps its new lines as one with `#` does."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.merge.file.merge_file import merge_versions

@@ -1,7 +1,5 @@
 """A conflict file is deeper and larger than its document, and must still be readable."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.merge.conflicts.conflict import ConflictForm

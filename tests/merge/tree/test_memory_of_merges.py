@@ -1,7 +1,5 @@
 """How much memory a merge of a large file takes, as a multiple of the file's size."""
 
-from __future__ import annotations
-
 import gc
 import tracemalloc
 

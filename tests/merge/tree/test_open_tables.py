@@ -1,7 +1,5 @@
 """A table goes on merging while a row is in conflict. In these tables, a space ends a row."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from itertools import permutations
 

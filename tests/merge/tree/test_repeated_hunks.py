@@ -1,7 +1,5 @@
 """A hunk that two conflict files list is open until one side removes it from both."""
 
-from __future__ import annotations
-
 from itertools import product
 
 import pytest

@@ -3,8 +3,6 @@
 Ann removes `bin`, while Bob adds a row that has one. A space ends a row.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import Any
 

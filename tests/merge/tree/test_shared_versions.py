@@ -1,7 +1,5 @@
 """The shortcuts that save memory give the same answers as the obvious code."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -3,8 +3,6 @@
 Which side a merge shows depends on the words and the ids of commits, so each test varies both.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Taking a side doesn't carry a later edit to another record."""
 
-from __future__ import annotations
-
 import json
 
 from pyvcs.merge.conflicts.take_sides import choice_at

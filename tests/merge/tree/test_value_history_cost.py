@@ -1,7 +1,5 @@
 """Finding the writer of a side doesn't parse all of each version since."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.merge.documents.read_document import parse_document

@@ -1,7 +1,5 @@
 """The repair undoes what a program did to a table, and never what a person did. `|` ends a line."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.errors import CannotWrite

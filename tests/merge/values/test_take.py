@@ -1,7 +1,5 @@
 """A `Selection` gives its values their old text, changes no other byte, and never guesses."""
 
-from __future__ import annotations
-
 import json
 from random import Random
 

@@ -1,7 +1,5 @@
 """The violations of a tree: against a plain model in all formats, and in awkward files."""
 
-from __future__ import annotations
-
 import csv
 import io
 import json

@@ -1,7 +1,5 @@
 """No link leads out of a Folder, even if it appears after the check."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable
 from contextlib import suppress

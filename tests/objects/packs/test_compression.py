@@ -1,7 +1,5 @@
 """Frames are those that the zstd library makes and reads."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from compression import zstd

@@ -3,8 +3,6 @@
 tests/e2e/test_early_releases.py has the real samples.
 """
 
-from __future__ import annotations
-
 import struct
 
 import pytest

@@ -1,7 +1,5 @@
 """Overlays: new objects on top of a store, of which only what is wanted is kept."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 

@@ -1,7 +1,5 @@
 """Threads share a store, as on a server."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor

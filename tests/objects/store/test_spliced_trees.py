@@ -1,7 +1,5 @@
 """A tree that is changed as bytes is the same as one made of values."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """Check the law: a merged table has the columns that each side added, renamed, moved or removed."""
 
-from __future__ import annotations
-
 from simulation.contents import Row, Tokens, column_of, header_in
 from simulation.row_merges import RowMerge, ids_of
 from simulation.world import World

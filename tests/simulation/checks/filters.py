@@ -3,8 +3,6 @@
 The model learns from the steps who has filtered what, not from the notices of pyvcs.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from pathlib import Path
 from typing import NamedTuple

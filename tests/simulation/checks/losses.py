@@ -3,8 +3,6 @@
 It is checked from each commit to the next, so it holds for every tip.
 """
 
-from __future__ import annotations
-
 from pyvcs.objects.oid import Oid
 from simulation.contents import Tokens, tokens
 from simulation.versions import Version, Versions, ancestors

@@ -1,7 +1,5 @@
 """Count the merges of each format. A run without faults says little about code it never reached."""
 
-from __future__ import annotations
-
 from collections import Counter
 from pathlib import PurePath
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Check a merge, pick or rebase in progress. `sharing.py` checks that no peer gets its draft."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import PurePosixPath
 

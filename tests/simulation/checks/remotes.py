@@ -1,7 +1,5 @@
 """Check that fetch, pull and push do what they were asked to, and nothing else."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from pyvcs.cli.exit_codes import DONE

@@ -1,7 +1,5 @@
 """Check that a resolution changes only its conflicts, and note what the person rejected."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from simulation.conflict_files import Question

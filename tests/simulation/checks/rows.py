@@ -4,8 +4,6 @@
 The items of a list without ids count as its rows.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from itertools import pairwise

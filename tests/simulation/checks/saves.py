@@ -1,7 +1,5 @@
 """Check that no confirmed save leaves its branch without being named."""
 
-from __future__ import annotations
-
 from simulation.shell import Done
 from simulation.versions import State, ancestors
 from simulation.world import World

@@ -8,8 +8,6 @@ Law.         What waits is in no commit, and `status` lists it. `pyvcs add` of i
              and never in a state that no poll has seen.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Callable

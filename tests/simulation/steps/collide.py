@@ -1,7 +1,5 @@
 """Change one line or value in two ways, and let the changes meet. By chance alone, that is rare."""
 
-from __future__ import annotations
-
 from simulation.checks.command import checked
 from simulation.steps.files import commit, editable_tokens, replace_token
 from simulation.steps.resolve import resolve

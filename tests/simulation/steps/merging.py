@@ -1,7 +1,5 @@
 """Begin merges, picks and rebases that stop at conflicts, and end them in every way."""
 
-from __future__ import annotations
-
 from simulation.checks.command import Outcome, check_outcome, checked, run
 from simulation.conflict_files import subject_of
 from simulation.contents import tokens

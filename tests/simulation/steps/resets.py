@@ -1,7 +1,5 @@
 """Reset the current branch: to an earlier commit, or to REMOTE/NAME, also after a trial merge."""
 
-from __future__ import annotations
-
 from itertools import permutations
 
 from pyvcs.cli.exit_codes import DONE

@@ -1,7 +1,5 @@
 """Edit a table, or lists without ids, at the same time as a colleague."""
 
-from __future__ import annotations
-
 from copy import deepcopy
 
 from simulation.contents import KEY_RULE, RULES, STOCK, WORDS, File, dump, tokens

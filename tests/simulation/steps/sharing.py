@@ -1,7 +1,5 @@
 """Share branches, try to rewrite them, and restore deleted ones."""
 
-from __future__ import annotations
-
 from simulation.checks.command import checked
 from simulation.checks.sharing import on_branch
 from simulation.steps.history import BRANCHES, TOPICS

@@ -4,8 +4,6 @@ A sync may stay unfinished for many steps, so it meets all the other steps of it
 Each stretch between two waits is checked like a command.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from pyvcs.objects.store.pack_list import PARTIAL_PREFIX

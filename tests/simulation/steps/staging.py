@@ -1,7 +1,5 @@
 """Stage and unstage changes, and commit what is staged or tracked."""
 
-from __future__ import annotations
-
 from pyvcs.cli.exit_codes import DONE, USAGE
 from simulation.checks.command import checked
 from simulation.contents import Files

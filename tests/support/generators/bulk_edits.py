@@ -4,8 +4,6 @@ Each record has a key that nobody changes, an `amount` that the bulk edit may re
 `stock` that the colleague may edit.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import count, product

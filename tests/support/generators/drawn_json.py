@@ -1,7 +1,5 @@
 """JSON documents and edits of them, drawn from a seeded source."""
 
-from __future__ import annotations
-
 from random import Random
 
 from pyvcs.merge.json.value import Json

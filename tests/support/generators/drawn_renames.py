@@ -1,7 +1,5 @@
 """Trees and edits at random, with renames of files and folders; each line is nowhere else."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from collections.abc import Callable, Mapping

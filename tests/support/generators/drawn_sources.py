@@ -3,8 +3,6 @@
 An `@` becomes a number, so that most lines are unique, and a few are not.
 """
 
-from __future__ import annotations
-
 import re
 from random import Random
 

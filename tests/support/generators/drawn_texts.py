@@ -1,7 +1,5 @@
 """Texts to merge, drawn from a seed."""
 
-from __future__ import annotations
-
 import random
 
 Sides = tuple[bytes, bytes, bytes]

@@ -3,8 +3,6 @@
 Both sides tend to work on the same row or item, so that git often stops. Ids never change.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

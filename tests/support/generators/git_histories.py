@@ -1,7 +1,5 @@
 """Histories of git for tests, made by git's own plumbing, with all that is odd in real ones."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Commits for a commit graph to know, and the file that it writes of them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from hashlib import sha256
 

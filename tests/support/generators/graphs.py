@@ -3,8 +3,6 @@
 A history is a dict from a node to its parents, every parent before its children.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Collection, Iterable, Mapping
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Hypothesis strategies for JSON documents, edits and layouts, so that a failed law shrinks."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from copy import deepcopy

@@ -4,8 +4,6 @@ Every line of a file has its number, and every edit writes a word that occurs no
 search through the result tells what was lost, without a model of the merge.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from itertools import count

@@ -1,7 +1,5 @@
 """Hypothesis strategies for objects: every kind, with the values that are easily got wrong."""
 
-from __future__ import annotations
-
 from hypothesis import strategies as st
 
 from pyvcs.identity import Identity

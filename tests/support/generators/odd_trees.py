@@ -1,7 +1,5 @@
 """Trees whose names and oids mislead a reader that starts in the middle of their bytes."""
 
-from __future__ import annotations
-
 from random import Random
 
 from hypothesis import strategies as st

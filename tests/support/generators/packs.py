@@ -1,7 +1,5 @@
 """Packs for tests: made in memory, opened, changed byte by byte."""
 
-from __future__ import annotations
-
 import struct
 from collections.abc import Iterable
 from pathlib import Path

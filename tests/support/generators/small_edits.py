@@ -1,7 +1,5 @@
 """Three versions of a small file in each format, whose changes are close enough to need guesses."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Tell the history of one file in a few words, for the tests of open conflicts."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 

@@ -4,8 +4,6 @@ A merge sees only the text. We know which row is which, so we know the right res
 both sides' operations, one after the other.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 from collections.abc import Callable, Iterable

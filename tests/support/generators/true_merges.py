@@ -4,8 +4,6 @@ A merge sees only three values, and has to find out what each side did. Here we 
 keeps its identity through all edits and moves. This file shares no code with the merge.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass

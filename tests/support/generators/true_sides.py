@@ -8,8 +8,6 @@ The result has no identities, and equal values can stand for each other. So it i
 to give it the identities of the sides is good.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable
 from typing import Any

@@ -1,7 +1,5 @@
 """One history twice: in a repository of pyvcs, and in one of git as a witness."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Mapping, Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Random choices that are the same under every version of Python."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Sequence
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """Families of pinned merges of tables, most without a key, and of the signs that make them ask."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 from itertools import product

@@ -3,8 +3,6 @@
 Drawn merges rarely reach these, and most of them change their result only under some rules.
 """
 
-from __future__ import annotations
-
 import json
 from itertools import product
 

@@ -1,7 +1,5 @@
 """Families of pinned merges about the text of documents: comments, white space and spellings."""
 
-from __future__ import annotations
-
 from functools import partial
 from itertools import count
 from typing import NamedTuple

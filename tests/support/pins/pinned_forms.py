@@ -1,7 +1,5 @@
 """Families of files as people save them: with titles, other separators, and other encodings."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from itertools import product
 

@@ -1,7 +1,5 @@
 """Families of pinned merges of lists without ids: additions, moves, and the fields of a record."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Sequence
 from functools import partial

@@ -3,8 +3,6 @@
 No generator would guess a name that is added to one of them. So the table itself is the result.
 """
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Callable, Iterator
 from dataclasses import fields

@@ -1,7 +1,5 @@
 """Families of pinned merges of records without a plain id, and of the sides of their conflicts."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from copy import deepcopy
 from functools import partial

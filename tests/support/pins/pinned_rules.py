@@ -1,7 +1,5 @@
 """Families of pinned merges about the details of declared rules, and of built-in ones."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from typing import Any

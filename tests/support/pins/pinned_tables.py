@@ -1,7 +1,5 @@
 """Families of pinned merges of CSV and TSV files, with each sign that rows depend on each other."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 from itertools import accumulate, product

@@ -1,7 +1,5 @@
 """Name a blob by its content, and look for bytes in the packs of a replica."""
 
-from __future__ import annotations
-
 from pyvcs.objects import codec
 from pyvcs.objects.oid import Oid
 from pyvcs.replica import Replica

@@ -4,8 +4,6 @@ Usage: python bucket_process.py ADDRESS NAME KIND. The kind `replica` commits an
 opens the repository in the bucket. It prints the path of each file that the bucket has confirmed.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 import time

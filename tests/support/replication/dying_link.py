@@ -1,7 +1,5 @@
 """A link to a port on loopback, which dies after it has carried some bytes."""
 
-from __future__ import annotations
-
 import math
 import select
 import socket

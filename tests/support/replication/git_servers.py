@@ -1,7 +1,5 @@
 """Git's own servers for `git://` and HTTP, on loopback. Anyone may push."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Run a real Gitea on loopback, with https and ssh. It has one user, who owns all repositories."""
 
-from __future__ import annotations
-
 import getpass
 import os
 import shutil

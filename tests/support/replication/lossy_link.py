@@ -1,7 +1,5 @@
 """A link between two processes on loopback for one talk, which is cut at a given byte."""
 
-from __future__ import annotations
-
 import select
 import socket
 from collections.abc import Callable

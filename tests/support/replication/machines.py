@@ -1,7 +1,5 @@
 """Machines that share a repository in a bucket."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from pathlib import Path

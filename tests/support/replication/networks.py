@@ -4,8 +4,6 @@ What is sent between two parts is dropped, as by a cable that is cut: a client g
 even a refusal. Nothing of it can be reached from outside, and all of it ends with its processes.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """Debian's nginx as a reverse proxy, with its default settings."""
 
-from __future__ import annotations
-
 import socket
 import subprocess
 from collections.abc import Iterator

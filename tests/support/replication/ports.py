@@ -1,7 +1,5 @@
 """Ports on loopback for servers that must be told where to listen."""
 
-from __future__ import annotations
-
 import socket
 import sys
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """A folder or bucket prefix with several repositories, and `serve --all` in a thread."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import threading

@@ -1,7 +1,5 @@
 """A real sshd on loopback, with keys of its own."""
 
-from __future__ import annotations
-
 import getpass
 import os
 import shlex

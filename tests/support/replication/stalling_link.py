@@ -1,7 +1,5 @@
 """A link to a port on loopback, which is slow, or falls silent without closing its connections."""
 
-from __future__ import annotations
-
 import math
 import select
 import socket

@@ -1,7 +1,5 @@
 """Help to start real object storage services, and to test beside them."""
 
-from __future__ import annotations
-
 import logging
 import os
 import signal

@@ -1,7 +1,5 @@
 """Reads lines of a shell as far as pyvcs is called in them: do those commands exist, and parse?"""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator, Sequence
 

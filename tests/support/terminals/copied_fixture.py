@@ -1,7 +1,5 @@
 """Build the repository of a fixture once, and give each test a copy."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Callable
 from pathlib import Path

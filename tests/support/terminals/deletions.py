@@ -1,7 +1,5 @@
 """Deletions that the next sync passes on, as a program or a bare repository makes them."""
 
-from __future__ import annotations
-
 from pyvcs.operations.branch import delete_branch
 from pyvcs.operations.tag import delete_tag
 from pyvcs.refs.ref import TAG_PREFIX

@@ -1,7 +1,5 @@
 """An admin, and a host whose hook `deploy` notes each configuration that it loads."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from support.terminals.terminal import Terminal

@@ -1,7 +1,5 @@
 """Two people and their origin, which they reach by path, ssh or HTTP, or in a folder or bucket."""
 
-from __future__ import annotations
-
 import json
 from contextlib import ExitStack
 from dataclasses import dataclass

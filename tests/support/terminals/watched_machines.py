@@ -1,7 +1,5 @@
 """Machines that sync through a hub. Each round of a watcher is a call, so nothing waits."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import closing, contextmanager
 from pathlib import Path

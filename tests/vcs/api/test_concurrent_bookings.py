@@ -1,7 +1,5 @@
 """Of many programs that book one room at the same moment, exactly one succeeds."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

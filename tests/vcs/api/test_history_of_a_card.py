@@ -1,7 +1,5 @@
 """`history` and `blame` follow a card to another list, if both lists have the rule `moves`."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

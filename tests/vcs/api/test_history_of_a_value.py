@@ -1,7 +1,5 @@
 """A program lists the history of one value, and reverts a part of a commit."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from random import Random
 

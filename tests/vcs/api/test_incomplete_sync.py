@@ -1,7 +1,5 @@
 """A program hears of it when a sync leaves commits out."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

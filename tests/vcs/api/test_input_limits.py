@@ -1,7 +1,5 @@
 """Input beyond a limit is refused at once, and what people really bring is not."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """A repository keeps parsed documents: a bounded amount of them, out of a program's reach."""
 
-from __future__ import annotations
-
 import gc
 import json
 import sys

@@ -1,7 +1,5 @@
 """A `request` counts once, however late its retry is, and whatever happens to the index."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A program and a script can tell a file that never existed from one whose content is lost."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

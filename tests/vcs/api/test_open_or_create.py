@@ -1,7 +1,5 @@
 """An app opens or creates its repository in one call."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from contextlib import ExitStack

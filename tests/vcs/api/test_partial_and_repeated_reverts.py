@@ -1,7 +1,5 @@
 """A revert keeps linked values together, can undo any listed change, and never acts twice."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

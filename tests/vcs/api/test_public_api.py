@@ -1,7 +1,5 @@
 """The help and the errors of the library."""
 
-from __future__ import annotations
-
 import importlib
 import inspect
 import pkgutil

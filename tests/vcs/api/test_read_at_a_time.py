@@ -1,7 +1,5 @@
 """`at` takes a datetime."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta, timezone
 from typing import Any
 

@@ -1,7 +1,5 @@
 """`Repository.revert` never replaces an edit that was made after the reverted one."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A revert changes a counter once, however many replicas make it, and also after a rebase."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Reading and saving a large document costs little for the parts that are left alone."""
 
-from __future__ import annotations
-
 import json
 from collections import UserString
 from typing import Any

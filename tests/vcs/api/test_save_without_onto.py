@@ -1,7 +1,5 @@
 """A save without `onto` only creates a file, or repeats its content."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs import Identity, Repository

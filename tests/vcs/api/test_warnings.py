@@ -1,7 +1,5 @@
 """Bad news reaches a person who has set nothing up."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

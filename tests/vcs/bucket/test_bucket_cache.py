@@ -1,7 +1,5 @@
 """A bucket's cache can be deleted at any time, and never brings a deleted repository back."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable
 from pathlib import Path

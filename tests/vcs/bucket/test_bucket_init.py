@@ -1,7 +1,5 @@
 """`Repository.init` creates a repository in a bucket, and never hands out one that exists."""
 
-from __future__ import annotations
-
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from threading import Barrier

@@ -1,7 +1,5 @@
 """A repository in object storage, for programs and servers without a disk of their own."""
 
-from __future__ import annotations
-
 import os
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial

@@ -1,7 +1,5 @@
 """A rev that one machine hands out for a bucket works on all others, and a forged one on none."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

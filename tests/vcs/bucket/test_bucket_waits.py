@@ -1,7 +1,5 @@
 """A request to a server on a bucket waits for no work that it doesn't need, and misses no save."""
 
-from __future__ import annotations
-
 import os
 import threading
 from collections.abc import Callable, Iterator

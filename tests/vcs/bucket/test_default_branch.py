@@ -1,7 +1,5 @@
 """New and old caches of a bucket save to the same branch, whatever branches come and go."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs import Repository

@@ -1,7 +1,5 @@
 """In a bucket, changes that overlap on different machines can't pass a check that only one may."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path

@@ -1,7 +1,5 @@
 """In a bucket, a `request` counts once, even if its attempts overlap, or one of them dies."""
 
-from __future__ import annotations
-
 import json
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path

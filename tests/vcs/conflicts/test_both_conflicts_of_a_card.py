@@ -1,7 +1,5 @@
 """Different sides in the two conflicts of a moved card without an id are refused."""
 
-from __future__ import annotations
-
 import json
 from datetime import date
 from itertools import permutations, product

@@ -1,7 +1,5 @@
 """A conflict can be in the only field that tells a record from the others."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

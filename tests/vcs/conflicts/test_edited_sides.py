@@ -1,7 +1,5 @@
 """Markers show an edit that was made after the merge, and say so."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from typing import NamedTuple

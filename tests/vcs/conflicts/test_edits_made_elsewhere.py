@@ -1,7 +1,5 @@
 """A conflict says who edited a renamed key or an anchor, although its address is another one."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """No crafted conflict file stops a sync or a listing, or makes a resolution crash."""
 
-from __future__ import annotations
-
 import json
 from contextlib import suppress
 from random import Random

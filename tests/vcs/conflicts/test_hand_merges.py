@@ -1,7 +1,5 @@
 """What a person writes into a conflict file is used, or else it stays there."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """An order or a review gets markers like any other conflict, although the merge hides no side."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Markers in working files: a person's own command writes them, and no commit takes them."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

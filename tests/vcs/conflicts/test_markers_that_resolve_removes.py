@@ -1,7 +1,5 @@
 """If `resolve` can't put the markers of another conflict back, that is no answer to it."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

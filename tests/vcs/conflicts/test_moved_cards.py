@@ -1,7 +1,5 @@
 """Both people can take a side inside a card that one of them has moved to another list."""
 
-from __future__ import annotations
-
 import json
 import os
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A conflict about look-alikes stays open while people go on adding to its list."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """What a merge writes beside a file is no more readable than that file."""
 
-from __future__ import annotations
-
 import os
 import sys
 from pathlib import Path

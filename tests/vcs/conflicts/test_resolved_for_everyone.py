@@ -1,7 +1,5 @@
 """A conflict that one person has resolved is resolved for everyone."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """A conflict file names the commits of its sides, but gives nobody a way into a private one."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

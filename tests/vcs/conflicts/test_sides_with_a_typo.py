@@ -1,7 +1,5 @@
 """A typo anywhere in a data file doesn't let a side drop an undisputed edit."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs import Identity, Repository

@@ -1,7 +1,5 @@
 """In live prose, each side of a conflict has the words that nobody disputes."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

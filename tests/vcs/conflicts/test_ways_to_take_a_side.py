@@ -1,7 +1,5 @@
 """Every way to take a side refuses to drop undisputed edits, names them, and lets you insist."""
 
-from __future__ import annotations
-
 import json
 import re
 import textwrap

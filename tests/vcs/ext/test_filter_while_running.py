@@ -1,7 +1,5 @@
 """Programs that run while someone filters forget the content, and go on."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Iterable, Iterator
 from pathlib import Path

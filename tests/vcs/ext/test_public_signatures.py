@@ -1,7 +1,5 @@
 """The public names of the core and of the extensions are complete, typed and have examples."""
 
-from __future__ import annotations
-
 import inspect
 import pkgutil
 import typing

@@ -1,7 +1,5 @@
 """What ends the wait of a server or a `FolderLine` for a folder to change, and what does not."""
 
-from __future__ import annotations
-
 import errno
 import os
 import shutil

@@ -1,7 +1,5 @@
 """The git fields of a commit or a tag count only if they fit it."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from dataclasses import replace

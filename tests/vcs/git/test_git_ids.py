@@ -1,7 +1,5 @@
 """Git's hashes name our commits, and finding one takes no pass over the history."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

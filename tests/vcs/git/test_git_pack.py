@@ -1,7 +1,5 @@
 """Packs for git: it reads every object as it was."""
 
-from __future__ import annotations
-
 import os
 import random
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A process walks a long history only once to find the heads among the same commits."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.errors import ObjectMissing

@@ -1,7 +1,5 @@
 """An old version belongs to the file that it has become, on whichever branch that was renamed."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

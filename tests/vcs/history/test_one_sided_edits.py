@@ -4,8 +4,6 @@ The histories come from three replicas that edit, rename, sync and resolve at ra
 their commits may be the parents of an automatic merge, also of a forged one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace

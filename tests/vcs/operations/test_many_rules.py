@@ -1,7 +1,5 @@
 """The work for many rules grows with the rules and the values, and not with their product."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

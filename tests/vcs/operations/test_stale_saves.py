@@ -1,7 +1,5 @@
 """`commit` stops at a file that lacks what has arrived, until you name that file to `add`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A later release may add keys to `.pyvcs.toml`. Merges skip them, and follow the other rules."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """`blame` names the writer of each cell, and credits a row to the latest. `|` ends a line."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The shortcuts of `log` and `blame` give the answers of the long way, with less work."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 

@@ -1,7 +1,5 @@
 """Cached logs and blames save work, and never change an answer."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Refs as sets of heads: the laws of joining, and what a deletion takes along."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from concurrent.futures import ThreadPoolExecutor
 

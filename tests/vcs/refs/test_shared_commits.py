@@ -1,7 +1,5 @@
 """A branch keeps what another replica has had on it. Everything else is yours to drop."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 

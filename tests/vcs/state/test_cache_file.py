@@ -1,7 +1,5 @@
 """A value comes back from its cache file, unless that was damaged."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

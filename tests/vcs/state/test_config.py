@@ -1,7 +1,5 @@
 """Settings: two files, comments that stay, files that are broken; and who commits."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import tempfile

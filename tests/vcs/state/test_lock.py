@@ -1,7 +1,5 @@
 """The lock of a repository by itself: nothing is lost, and it is let go of in every case."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

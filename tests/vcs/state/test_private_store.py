@@ -1,7 +1,5 @@
 """Other accounts can't read your files from `.pyvcs`, and hear why."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import stat

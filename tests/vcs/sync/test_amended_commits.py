@@ -1,7 +1,5 @@
 """A copy of a folder doesn't bring back a commit that was rewritten before anybody got it."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The headers for a proxy are secrets, and go only to the server that their key names."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Iterator
 from http.server import BaseHTTPRequestHandler, HTTPServer

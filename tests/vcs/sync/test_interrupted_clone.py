@@ -1,7 +1,5 @@
 """A clone that loses its connection leaves nothing behind."""
 
-from __future__ import annotations
-
 import random
 import re
 from collections.abc import Iterator

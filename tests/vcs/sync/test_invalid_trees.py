@@ -4,8 +4,6 @@ Pipes and HTTP carry the same turns as the wire. An import from git builds new t
 `test_import_export.py` checks for git trees in the wrong order and with clashing names.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path

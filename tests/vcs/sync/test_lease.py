@@ -1,7 +1,5 @@
 """A forced push may replace what you have had on your branch, also after a rebase has stopped."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The work of a sync doesn't depend on the age of the oldest tag."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

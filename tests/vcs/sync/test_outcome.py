@@ -1,7 +1,5 @@
 """The results of the steps of one sync add up."""
 
-from __future__ import annotations
-
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import BranchUpdate
 from pyvcs.sync.results.outcome import StepResult, Unmerged, branch_outcomes

@@ -1,7 +1,5 @@
 """Where peers are kept: the list that replicas share, and what each saw by itself."""
 
-from __future__ import annotations
-
 import json
 import threading
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Signed commits: what git says about ours, and what we say about git's and about forgeries."""
 
-from __future__ import annotations
-
 import subprocess
 from dataclasses import replace
 from pathlib import Path

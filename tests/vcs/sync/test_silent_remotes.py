@@ -4,8 +4,6 @@ A link stays silent until its test ends. So a command that lacks a timeout hangs
 at the limit in `sync_process`, which is below the default timeouts.
 """
 
-from __future__ import annotations
-
 import getpass
 import math
 import os

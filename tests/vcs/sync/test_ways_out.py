@@ -4,8 +4,6 @@ Ada has a commit called "sesame". A guard is a reason why it must not reach the 
 A new way needs a column in `TABLE`, and a new guard needs a row.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 import shutil

@@ -1,7 +1,5 @@
 """A token reaches only its own server. This crosses each source of a token with each way out."""
 
-from __future__ import annotations
-
 import base64
 import os
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """Tokens and files of passwords are secrets, but the manuals and templates for them are not."""
 
-from __future__ import annotations
-
 from string import ascii_uppercase
 
 import pytest

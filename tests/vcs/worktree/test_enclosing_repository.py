@@ -1,7 +1,5 @@
 """A new repository inside another one doesn't publish what the outer one ignores."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """No command replaces a file that a program has open for writing: its later writes would vanish."""
 
-from __future__ import annotations
-
 import os
 import socket
 import subprocess

@@ -1,7 +1,5 @@
 """What was ignored stays out of commits unless you change its rule yourself."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Ignore rules outside of the project's own files, with git as the witness."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from pathlib import Path

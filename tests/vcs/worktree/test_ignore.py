@@ -1,7 +1,5 @@
 """Ignore files: drawn cases, and git as the witness on many hostile ones. No known differences."""
 
-from __future__ import annotations
-
 import os
 import random
 import subprocess

@@ -1,7 +1,5 @@
 """Ignore rules don't hide the conflicts of a tracked file."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

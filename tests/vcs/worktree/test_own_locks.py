@@ -1,7 +1,5 @@
 """No call of the library releases a lock that its own program holds on a working file."""
 
-from __future__ import annotations
-
 import os
 import sqlite3
 import subprocess

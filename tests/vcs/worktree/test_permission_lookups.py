@@ -1,7 +1,5 @@
 """Many ordinary files cost no more questions about permissions than they have to."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

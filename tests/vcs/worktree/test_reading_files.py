@@ -1,7 +1,5 @@
 """What pyvcs reads is a state that the file really had."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A new secret is committed only if you name it, and no update makes it a tracked file."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

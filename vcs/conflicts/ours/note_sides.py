@@ -9,14 +9,11 @@ Invariant.   Each side is judged only once, when it arrives. Later, our file may
              counts as ours.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from pyvcs.conflicts.ours.our_files import OurFiles
 from pyvcs.conflicts.ours.our_side import keys_of_our_sides, our_sides, side_keys
@@ -38,9 +35,7 @@ from pyvcs.refs.operation_log import NO_FILES, FileChanges
 from pyvcs.replica import Replica
 from pyvcs.worktree.conflict_notes import CONFLICT_NOTES, ConflictNotes, LastMerge, SideNote
 from pyvcs.worktree.repeated_folders import checkout_differences
-
-if TYPE_CHECKING:
-    from pyvcs.worktree.update.plan_update import UpdatePlan
+lazy from pyvcs.worktree.update.plan_update import UpdatePlan
 
 MAX_OLD_NOTES = 10_000
 """How many records of conflict sides to keep from earlier commands."""

@@ -3,8 +3,6 @@
 A stored conflict is the same for everyone, so it doesn't label its sides as ours and theirs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from functools import cached_property
 

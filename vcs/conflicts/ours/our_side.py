@@ -1,7 +1,5 @@
 """Look up which side of a conflict is ours. `note_sides.py` noted it when the conflict arrived."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, OpenConflict

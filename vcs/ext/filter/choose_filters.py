@@ -9,8 +9,6 @@ Not handled. If one person removes a text from a large binary file while another
              they get different ids for the commits that have it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, replace
 from itertools import product

@@ -3,8 +3,6 @@
 The repository is locked from the plan to the end, so a filter takes only what it has shown.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass, replace

@@ -9,8 +9,6 @@
 | is dropped from commits, and may exist nowhere else   | written to `.pyvcs/set-aside`          |
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Collection, Iterable

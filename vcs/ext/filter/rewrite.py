@@ -14,8 +14,6 @@ Not handled. A text is not removed from the names of files, branches or people. 
              messages and in conflict files are not updated.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from contextlib import suppress

@@ -9,8 +9,6 @@ Cost.        Only what we lack is downloaded, because the copy begins with hard 
              The storage needs room for both histories.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 from collections.abc import Collection, Iterable, Iterator

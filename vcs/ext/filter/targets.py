@@ -5,8 +5,6 @@ the preview is exact, and nothing has changed if you decline it. `apply` then pu
 and replaces the old history.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
 from contextlib import ExitStack, suppress

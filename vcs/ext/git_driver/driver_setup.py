@@ -6,8 +6,6 @@ Invariant.   No other byte of the file changes, and removing the block restores 
              block is committed, it belongs to the team, so it stays or is restored.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

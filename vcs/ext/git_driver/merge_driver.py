@@ -4,8 +4,6 @@ See gitattributes(5), "Defining a custom merge driver". Git runs it for each fil
 little, and runs git only if there is a conflict or a hint.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
@@ -20,6 +18,10 @@ from pyvcs.merge.rules.rules import rules_for_path
 from pyvcs.merge.rules.rules_file import rules_in_effect
 from pyvcs.merge.suggestions.loose_file import LooseFile
 from pyvcs.merge.text.conflict_markers import Labels, Style
+lazy from pyvcs.ext.git_driver.markers.write import GitMarkers
+lazy from pyvcs.ext.git_driver.take_side import take_side
+lazy from pyvcs.git.run_git import GitRepository
+lazy from pyvcs.merge.suggestions.suggest_file import with_suggestions
 
 IN_CONFLICT = 10
 """Exit code for a conflict. Not 1, because Python exits with 1 if it can't import pyvcs."""
@@ -78,11 +80,6 @@ def merge_for_git(
     merged = file.merge()
     if merged.is_clean or merged.fails_a_check:
         return MergedForGit(merged.content, merged, errors)
-
-    # A clean merge doesn't pay for these imports.
-    from pyvcs.ext.git_driver.markers.write import GitMarkers
-    from pyvcs.ext.git_driver.take_side import take_side
-    from pyvcs.merge.suggestions.suggest_file import with_suggestions
 
     merged = with_suggestions(name, merged)
     remaining, accepted = file.accept(merged) if accept_all else (merged, ())
@@ -184,7 +181,5 @@ def new_hints(hints: Sequence[str], top: str = os.curdir) -> list[str]:
 
 def _ask_git(top: str, *arguments: str) -> bytes:
     """Return what a git command prints in a working tree, even if it fails."""
-    from pyvcs.git.run_git import GitRepository  # A clean merge rarely starts git.
-
     _, output, _ = GitRepository(top).attempt(*arguments)
     return output

@@ -6,8 +6,6 @@ Invariant.   A file is only replaced if it is still as the merge wrote it, and o
              no conflict left.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator, Mapping, Sequence

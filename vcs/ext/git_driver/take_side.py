@@ -1,7 +1,5 @@
 """Take one side of each conflict in a file that the driver has merged."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from pyvcs.errors import InvalidDocument

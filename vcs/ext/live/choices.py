@@ -1,7 +1,5 @@
 """What a choice in a conflict stands for, and whether it still works after later edits."""
 
-from __future__ import annotations
-
 from pyvcs.conflicts.current_content import CurrentContents
 from pyvcs.conflicts.describe import ConflictDetails
 from pyvcs.conflicts.plan_resolutions import chosen_content

@@ -1,7 +1,5 @@
 """Tell prose, in which two people's keys may be united, from values, which must not be mixed."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from pyvcs.conflicts.undisputed_words import guards_whole_file, is_prose

@@ -1,7 +1,5 @@
 """Remember what was typed between two commits. A diff could only guess where it was typed."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property

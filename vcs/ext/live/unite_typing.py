@@ -14,8 +14,6 @@ Source.      Nichols et al., "High-latency, low-bandwidth windowing in the Jupit
 Not handled. Words. If both add the missing `l` to `helo`, they see `helllo`, and correct it.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import astuple, replace

@@ -1,7 +1,5 @@
 """What the page needs to show a change of a value, and to set that value again."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pyvcs.merge.file_format import format_of

@@ -1,7 +1,5 @@
 """Limits for each client: bytes, time, and requests per minute."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 _MAX_CLIENTS = 10_000

@@ -9,8 +9,6 @@
 The results are ordinary commits, so no replica has to compute them again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass

@@ -10,8 +10,6 @@ Not handled. A replacement in the moment between the last check and the write of
              folder nor a bucket lets us make that write conditional.
 """
 
-from __future__ import annotations
-
 import logging
 
 from pyvcs.errors import ConnectionLost, NotARepository, PyvcsError

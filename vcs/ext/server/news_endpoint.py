@@ -6,8 +6,6 @@ Idea.        A waiting client costs a connection, but no thread and no slot for 
 Invariant.   The response starts only after the wait, so app.py confirms the token again before it.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections import Counter

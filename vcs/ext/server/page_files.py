@@ -1,7 +1,5 @@
 """The files of the page that browsers load. A strict Content-Security-Policy protects them."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from starlette.requests import Request

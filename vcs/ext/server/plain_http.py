@@ -7,8 +7,6 @@ Not handled. The refused request has already crossed the internet, so we tell it
              the token. A gateway that hides the client's address looks like a private client.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from ipaddress import IPv4Address, IPv6Address, ip_address, ip_network
 

@@ -7,8 +7,6 @@ Invariant.   A client is admitted before a repository is opened or a route is ch
 Not handled. The caches of buckets stay on the disk. A refusal's timing may show that a name exists.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """The folder or bucket prefix of `serve --all`: which repositories it has, and their addresses."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Sequence
@@ -15,6 +13,7 @@ from pyvcs.state.remote import Bucket, parse_remote
 from pyvcs.sync.keys import key_for
 from pyvcs.sync.storage.file_codec import MAX_FILE_BYTES
 from pyvcs.sync.storage.open_storage import open_files
+lazy from pyvcs.sync.storage.bucket import BucketStorage
 
 NAME_RULE = (
     "a name has up to 64 of the characters a-z, 0-9, - and _, starts with a letter or digit,"
@@ -106,8 +105,6 @@ class RepositoryRoot:
 
     def _folders(self) -> Sequence[str]:
         if isinstance(self._remote, Bucket):
-            from pyvcs.sync.storage.bucket import BucketStorage  # It needs an optional library.
-
             return BucketStorage(self._remote.address).folders()
         with os.scandir(self._remote.address) as entries:
             return [entry.name for entry in entries if entry.is_dir()]

@@ -1,7 +1,5 @@
 """Log requests: client, request, status, bytes in and out, seconds."""
 
-from __future__ import annotations
-
 import logging
 import time
 

@@ -1,7 +1,5 @@
 """Run the server: socket, TLS, signals, and a shutdown that lets running requests finish."""
 
-from __future__ import annotations
-
 import asyncio
 import ctypes
 import os

@@ -1,7 +1,5 @@
 """Limit how long a client may take to send the body of a request, and to read the response."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import suppress
 

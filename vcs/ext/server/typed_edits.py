@@ -6,8 +6,6 @@ to compute it again. In any doubt, the server leaves the edit to the canonical m
 where the typing on two servers meets.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from itertools import permutations

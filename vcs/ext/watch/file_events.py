@@ -6,8 +6,6 @@ the checked-out commit, this machine's ignore files, git's settings, and the mou
 minute finds the others, such as a write through a memory map, or through a hard link elsewhere.
 """
 
-from __future__ import annotations
-
 import logging
 import os
 import warnings

@@ -7,8 +7,6 @@ Idea.        The other addresses become peers. A new folder joins the history of
 Invariant.   An address gets files only if it has a commit in common with us, or once had one.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 from contextlib import closing

@@ -7,8 +7,6 @@ Idea.        After a sync has worked, a thread listens to that remote, on a line
 Invariant.   News only says when to sync. Whatever happens to a line, its remote is then polled.
 """
 
-from __future__ import annotations
-
 import sys
 import time
 from collections.abc import Callable, Mapping

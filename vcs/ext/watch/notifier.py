@@ -10,8 +10,6 @@ Idea.        Each problem belongs to a topic, such as "sync". After each round, 
 Invariant.   No round waits for the hook, which may need a click, or the network that is down.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import suppress

@@ -10,8 +10,6 @@ Invariant.   A rest follows only a round that nothing has hurried, so that whate
              has had them. A round that news has brought forward doesn't postpone the next poll.
 """
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Callable, Iterator

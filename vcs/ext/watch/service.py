@@ -7,8 +7,6 @@ Invariant.   A file is only replaced or removed if pyvcs wrote it, and it was no
 Source.      `git maintenance start`, and the manuals systemd.service(5) and systemd.syntax(7).
 """
 
-from __future__ import annotations
-
 import getpass
 import hashlib
 import os

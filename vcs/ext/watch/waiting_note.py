@@ -5,8 +5,6 @@ commit takes it, because the names in it may be private. Git would take it, so a
 in a git project gets no note.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Sequence
 from contextlib import suppress

@@ -5,8 +5,6 @@ author, the *request key*, is stored in the commit itself. A separate table coul
 history after a crash, and wouldn't reach other replicas when they sync. So our index is a cache.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 

@@ -11,8 +11,6 @@ Not handled. Live documents don't use this module. Their edits become further he
              whatever their tips are.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """Commit the merge rules of a program to `.pyvcs.toml`, and keep the rest of that file."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from contextlib import suppress
 from typing import Any

@@ -12,8 +12,6 @@ outcome.py then writes markers and runs the checks. For `pyvcs merge` without
 arguments, see own_heads.py.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import Literal

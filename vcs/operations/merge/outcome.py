@@ -4,8 +4,6 @@ branches.py and own_heads.py call these steps in the order of this file. Each ta
 `MergeOutcome`, and returns it with what the step has done.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from enum import Enum
 
@@ -16,6 +14,8 @@ from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.objects.oid import Oid
 from pyvcs.replica import Replica
 from pyvcs.transaction import transaction
+lazy from pyvcs.conflicts.local_markers import paths_to_mark, write_markers
+lazy from pyvcs.operations.resolve.in_worktree import edit_conflicts
 
 
 class MergeKind(Enum):
@@ -60,9 +60,6 @@ class MergeOutcome:
 
 def with_new_conflicts_marked(replica: Replica, merged: MergeOutcome) -> MergeOutcome:
     """Write conflict markers for the conflicts that this merge introduced. Return the outcome."""
-    # This loads the readers of documents, which a clean merge may not need.
-    from pyvcs.conflicts.local_markers import write_markers
-
     if merged.kind is MergeKind.IN_PROGRESS:
         new = new_conflicts(replica, merged.tip)
     else:
@@ -78,10 +75,6 @@ def with_our_conflicts_marked(replica: Replica, merged: MergeOutcome) -> MergeOu
     in_files = open_conflicts(replica)
     if not in_files:
         return merged
-    # These load the readers of documents, which a clean merge may not need.
-    from pyvcs.conflicts.local_markers import paths_to_mark
-    from pyvcs.operations.resolve.in_worktree import edit_conflicts
-
     paths = paths_to_mark(replica, in_files)
     marked = edit_conflicts(replica, *sorted(paths)) if paths else []
     return replace(merged, conflicts=in_files, marked=tuple(marked))

@@ -1,7 +1,5 @@
 """`pyvcs merge` without arguments: check out the commits that syncs added to the branch."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from pyvcs.conflicts.open_conflicts import open_conflicts

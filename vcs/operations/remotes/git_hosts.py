@@ -1,7 +1,5 @@
 """Detect commits that a forced push removed from a git host, so that syncs don't resend them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 
 from pyvcs.objects.oid import Oid

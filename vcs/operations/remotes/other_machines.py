@@ -10,8 +10,6 @@ does. Each side passes what it gets to `note_summaries`, a server before it begi
 - After `note_summaries` has returned True, a watcher runs a round, which may notify its user.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 from contextlib import suppress
 

@@ -10,8 +10,6 @@ Not handled. A folder or bucket remote can't reject a push. After two concurrent
              `origin/NAME` is the merge of both.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 
 from pyvcs.objects.oid import Oid

@@ -1,7 +1,5 @@
 """Add, rename, remove and look up remotes, which are stored in the `remote.NAME.*` settings."""
 
-from __future__ import annotations
-
 import os
 import re
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Record the last known refs of each remote, and compare local branches with them offline."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 from contextlib import nullcontext, suppress
 from dataclasses import dataclass, replace

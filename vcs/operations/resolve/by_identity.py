@@ -1,7 +1,5 @@
 """Declare the field that identifies the rows or records in conflict, and merge them again by it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 

@@ -14,8 +14,6 @@ Invariant.   The revert has the same files as without that parent. It has the fo
 Not handled. Reverts of a commit that the branch lacks.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress

@@ -7,8 +7,6 @@ Cost.        Reads the commits since the reverted one.
 Not handled. A revert whose message was replaced, or whose commit was squashed into an earlier one.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections import defaultdict

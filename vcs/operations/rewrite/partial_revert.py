@@ -7,8 +7,6 @@ Invariant.   Everything else is equal at both ends of the way, so the merge leav
              That includes the files that an earlier revert has undone.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import NamedTuple, Protocol

@@ -10,8 +10,6 @@ Invariant.   A commit that has only left a branch, by `reset` or by `drop`, is n
 Cost.        One pass over the log, and a walk over the commits of each amend and rebase.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
 

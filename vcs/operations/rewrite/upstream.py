@@ -5,8 +5,6 @@ Idea.        Two commits are candidates if they add and remove the same lines in
 Cost.        One comparison of trees for each commit. Files are only read if the paths are the same.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Collection
 from functools import cache, partial

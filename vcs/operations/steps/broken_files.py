@@ -1,7 +1,5 @@
 """Warn if a commit makes a data file invalid. Otherwise, a colleague finds out in their merge."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from contextlib import suppress
@@ -12,6 +10,8 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import file_at
 from pyvcs.paths.path_text import path_text, printable
 from pyvcs.replica import Replica
+lazy from pyvcs.merge.json.value_rules import NO_RULES
+lazy from pyvcs.merge.values.checked_data import CheckedData
 
 MAX_PARSED_BYTES = 1024 * 1024
 """YAML and TOML are slow to parse, and larger files mostly come from a program."""
@@ -43,9 +43,6 @@ def _problem(path: bytes, content: bytes) -> str:
     with suppress(ValueError, RecursionError):
         json.loads(content.decode("utf-8-sig"), object_pairs_hook=_check_keys, parse_constant=int)
         return ""
-    from pyvcs.merge.json.value_rules import NO_RULES
-    from pyvcs.merge.values.checked_data import CheckedData
-
     try:
         CheckedData(path, content, NO_RULES)
     except InvalidDocument as error:

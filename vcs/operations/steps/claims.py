@@ -11,8 +11,6 @@ Cost.        None under a lock. In a bucket, two more writes, and reading the co
              checked one.
 """
 
-from __future__ import annotations
-
 import time
 from collections import defaultdict
 from collections.abc import Callable

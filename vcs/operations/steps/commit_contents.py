@@ -5,12 +5,10 @@ arrived through a sync. Live documents rely on this. `Repository.save` creates a
 commit instead; see for_programs/save.py.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyvcs.arguments import path_str
 from pyvcs.conflicts.stop import draft_conflicts
@@ -35,9 +33,8 @@ from pyvcs.refs.operation_log import LoggedCommand, OperationKind
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction, transaction
-
-if TYPE_CHECKING:
-    from pyvcs.merge.json.value import Json
+lazy from pyvcs.merge.documents.json_file import json_file
+lazy from pyvcs.merge.json.value import Json
 
 type ExtraFields = tuple[tuple[str, bytes], ...]
 """Additional header fields of a commit, each with its name."""
@@ -288,8 +285,6 @@ def checked_contents(
 
 def _as_json(store: ObjectStore, parent: Oid | None, path: bytes, value: Json) -> bytes:
     """Return a value as a JSON file, formatted like the one that it replaces."""
-    from pyvcs.merge.documents.json_file import json_file  # `pyvcs commit` parses no documents
-
     old = None if parent is None else content_at(store, store.commit(parent).tree, path)
     return json_file(path, value, old)
 

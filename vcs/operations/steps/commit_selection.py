@@ -4,8 +4,6 @@
 module narrows the remaining changes down according to the paths and options that the user gave.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from enum import Enum, auto
@@ -34,6 +32,7 @@ from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.displaced_files import inseparable_from, paths_before_aside, pending
 from pyvcs.worktree.skipped import GUESSES, HOW_TO_SHARE, Skipped, SkipReason, how_to_ignore
 from pyvcs.worktree.worktree import BARE_MARKERS, Worktree, belongs_to_repository
+lazy from pyvcs.operations.watched.waiting_list import watched_review
 
 
 class Take(Enum):
@@ -125,9 +124,6 @@ def _recordable(replica: Replica, scan: WorktreeScan) -> Selection:
     """Return the `taken_changes`, without the private ones if a watcher would send the commit."""
     if not is_watched(replica.backend):
         return taken_changes(replica, scan)
-    # Most commits are not in a watched folder, and needn't load these guards.
-    from pyvcs.operations.watched.waiting_list import watched_review
-
     return watched_review(replica, scan).finish()
 
 

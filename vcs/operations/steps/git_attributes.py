@@ -1,7 +1,5 @@
 """Warn about new `.gitattributes` rules that pyvcs ignores: filters and line ending conversion."""
 
-from __future__ import annotations
-
 import re
 
 from pyvcs.objects.oid import Oid

@@ -5,8 +5,6 @@ is then their automatic ("canonical") merge, which every replica computes identi
 kept *flattened*: none is such a merge, and none is an ancestor of another.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from dataclasses import replace
 from functools import partial
@@ -23,6 +21,9 @@ from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.refs.ref import MAX_DELETED, Ref, Refs
 from pyvcs.replica import Replica
+lazy from pyvcs.history.virtual_base_cache import VirtualBaseCache
+lazy from pyvcs.merge.heads.server_merge import server_merge
+lazy from pyvcs.queries.assumed import cache_assumed
 
 MAX_NAMED = 64
 """How many of a branch's newest commits are recorded as deleted when the branch is deleted."""
@@ -165,10 +166,6 @@ def _has_pending_deletion(replica: Replica, ref: Ref) -> bool:
 
 def _with_server_merge(replica: Replica, ref: Ref) -> Ref:
     """Return `ref` with the heads that merge without conflicts replaced by one merge commit."""
-    # Most commands have one head, and needn't load the engine.
-    from pyvcs.history.virtual_base_cache import VirtualBaseCache
-    from pyvcs.merge.heads.server_merge import server_merge
-
     overlay = OverlayStore(replica.store)
     virtual_bases = VirtualBaseCache(replica.backend, overlay)
     merge = server_merge(overlay, replica.history, ref.oids, virtual_bases=virtual_bases)
@@ -282,10 +279,6 @@ def publish_merge(replica: Replica, heads: tuple[Oid, ...]) -> Oid:
     """Compute, store and return the automatic merge of `heads`. A single head is returned as is."""
     if len(heads) == 1:
         return heads[0]
-    # Most commands have one head, and needn't load the engine.
-    from pyvcs.history.virtual_base_cache import VirtualBaseCache
-    from pyvcs.queries.assumed import cache_assumed
-
     overlay = OverlayStore(replica.store)
     virtual_bases = VirtualBaseCache(replica.backend, overlay)
     remember = partial(cache_assumed, replica)

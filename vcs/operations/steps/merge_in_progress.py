@@ -15,8 +15,6 @@ Invariant.   Your branch moves only at the end, to a commit without new conflict
     abort            returns to the state before the command began
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
@@ -49,6 +47,8 @@ from pyvcs.worktree.conflict_notes import CONFLICT_NOTES
 from pyvcs.worktree.held_files import WorktreeBase, base_file, still_held
 from pyvcs.worktree.marked_files import file_has_markers
 from pyvcs.worktree.update.plan_checkout import changes_in_the_way
+lazy from pyvcs.conflicts.ours.note_sides import note_merge
+lazy from pyvcs.conflicts.ours.our_side import whose_versions
 
 _UNDO = "`pyvcs undo` brings them back"
 
@@ -70,8 +70,6 @@ def begin(
     uncommitted changes: they would get mixed up with the resolution, and an abort would discard
     them. Raises Refused in a bare repository.
     """
-    from pyvcs.conflicts.ours.note_sides import note_merge  # Most commits needn't load the engine.
-
     assert merging.draft is not None
     if not replica.has_worktree:
         paths = sorted({conflict.path for conflict in new_conflicts(replica, merging.draft)})
@@ -247,8 +245,6 @@ def _moves_of_head(replica: Replica) -> Iterator[tuple[OperationKind, Oid | None
 def _still_in_conflict(
     replica: Replica, merging: Merging, conflicts: Collection[OpenConflict]
 ) -> Refused:
-    from pyvcs.conflicts.ours.our_side import whose_versions  # Most commits have no conflict.
-
     paths = sorted({conflict.path for conflict in conflicts})
     for path in paths:
         if file_has_markers(replica.worktree, path):

@@ -1,7 +1,5 @@
 """Build and store commits that have an author, as opposed to automatic merges."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 
@@ -24,6 +22,9 @@ from pyvcs.state.config import SIGN_KEY, is_on
 from pyvcs.state.machine import recorded_machine
 from pyvcs.worktree.changes import store_file
 from pyvcs.worktree.worktree import Worktree, WorktreeEntry
+lazy from pyvcs.merge.rules.rules_file import MAX_RULES_BYTES, read_rules
+lazy from pyvcs.operations.steps import signing
+lazy from pyvcs.operations.steps.unfit_rules import unfit_rules_warnings
 
 NewFiles = Mapping[bytes, WorktreeEntry | File | bytes | None]
 
@@ -74,8 +75,6 @@ def new_commit(
     commit = finish(unsigned_commit(replica, info, tree))
     if info.is_stash or not (replica.may_sign and is_on(replica.config, SIGN_KEY)):
         return commit
-    from pyvcs.operations.steps import signing  # Most commits aren't signed.
-
     return signing.signed(replica, signing.with_signed_parents(replica, commit), unstored)
 
 
@@ -225,9 +224,6 @@ def _in_place_of_merge(replica: Replica, commit: Commit, merge: Commit, files: C
 
 def _check_new_rules(replica: Replica, content: WorktreeEntry | bytes) -> None:
     """Raise InvalidRules if a new `.pyvcs.toml` is invalid."""
-    # Most commits change no rules, and needn't load their parser.
-    from pyvcs.merge.rules.rules_file import MAX_RULES_BYTES, read_rules
-
     try:
         if isinstance(content, WorktreeEntry):
             if not content.mode.is_file or content.stat.size > MAX_RULES_BYTES:
@@ -251,9 +247,6 @@ def warn_of_unfit_rules(replica: Replica, oid: Oid, changed: Iterable[bytes] | N
     commit = store.commit(oid)
     if file_at(store, commit.tree, RULES_PATH) is None:
         return
-    # Most repositories have no rules, and needn't load their parser.
-    from pyvcs.operations.steps.unfit_rules import unfit_rules_warnings
-
     for warning in unfit_rules_warnings(store, commit, changed):
         replica.warn(f".pyvcs.toml: {warning}")
 

@@ -1,9 +1,8 @@
 """Decide whether a move to an automatic merge counts as a merge, or as a fast-forward."""
 
-from __future__ import annotations
-
 from pyvcs.objects.oid import Oid
 from pyvcs.replica import Replica
+lazy from pyvcs.queries.assumed import assumed_by
 
 
 def merges_our_side(replica: Replica, *, before: Oid | None, after: Oid | None) -> bool:
@@ -24,6 +23,4 @@ def merges_our_side(replica: Replica, *, before: Oid | None, after: Oid | None) 
 def note_move_to_tip(replica: Replica, *, before: Oid | None, after: Oid) -> None:
     """Note what the tip has assumed, if the working tree moves there by a merge."""
     if merges_our_side(replica, before=before, after=after):
-        from pyvcs.queries.assumed import assumed_by  # Most updates merge nothing.
-
         replica.note_assumed(assumed_by(replica, after), merge=after)

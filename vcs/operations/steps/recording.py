@@ -1,7 +1,5 @@
 """The steps that `commit` and `add` share when they record files of the working tree."""
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Collection, Iterable, Mapping
 
@@ -25,6 +23,9 @@ from pyvcs.worktree.ignore_rules import Ignore, local_excludes
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.unwanted_files import new_secrets
 from pyvcs.worktree.worktree import Worktree, WorktreeEntry
+lazy from pyvcs.conflicts.planned_files import PlannedFiles
+lazy from pyvcs.merge.tree.renames.detect import detect_renames
+lazy from pyvcs.worktree.filtered_content import HOW_TO_GO_ON, returned_texts
 
 type Contents = Mapping[bytes, WorktreeEntry | File | bytes | None]
 """What to record, by path: a file of the working tree, other content, or None for a deletion."""
@@ -63,11 +64,10 @@ def ignored_additions(replica: Replica, files: Iterable[bytes]) -> set[bytes]:
 
 def check_no_filtered_text(replica: Replica, changes: Collection[ChangedFile]) -> None:
     """Raise Refused if a change brings back a text that a filter has removed."""
-    if filters := replica.filters(replica.refs.position.commit):
-        from pyvcs.worktree.filtered_content import HOW_TO_GO_ON, returned_texts  # rarely needed
-
-        if names := some_paths(returned_texts(replica.store, filters, replica.worktree, changes)):
-            raise Refused(f"a text that a filter has removed is back in {names}", hint=HOW_TO_GO_ON)
+    if not (filters := replica.filters(replica.refs.position.commit)):
+        return
+    if names := some_paths(returned_texts(replica.store, filters, replica.worktree, changes)):
+        raise Refused(f"a text that a filter has removed is back in {names}", hint=HOW_TO_GO_ON)
 
 
 def check_no_markers_left(replica: Replica, contents: Contents, worktree: Worktree) -> None:
@@ -169,10 +169,6 @@ def follow_renames(replica: Replica, scan: WorktreeScan, changes: Iterable[Chang
     }
     if not left_behind:
         return answered
-    # Most commits move no file in conflict, and needn't load the search for renames.
-    from pyvcs.conflicts.planned_files import PlannedFiles
-    from pyvcs.merge.tree.renames.detect import detect_renames
-
     files = PlannedFiles(replica)
     added = {path: file for path in new_paths if (file := files.file(path))}
     moves = {old: new for new, old in detect_renames(replica.store, deleted, added).items()}

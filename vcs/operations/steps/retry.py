@@ -1,7 +1,5 @@
 """Retry an operation if another program modifies a file while the operation is reading it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 

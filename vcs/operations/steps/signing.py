@@ -6,8 +6,6 @@ Cost.        With a git remote, SHA-1 of the files that have changed since the l
 Not handled. A commit that was signed without a git remote looks unsigned to git.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from pyvcs.git.git_commits import SIGNED, MergedParent, message_of_merge, signed_bytes

@@ -1,7 +1,5 @@
 """Merge commits in memory, so that the caller can inspect the result before committing it."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from pyvcs.history.virtual_base_cache import VirtualBaseCache

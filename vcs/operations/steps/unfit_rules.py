@@ -6,8 +6,6 @@ set rules before they have any data, each `[[file]]` section is also checked whe
 first document that it matches.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from functools import partial
 
@@ -23,6 +21,8 @@ from pyvcs.objects.partial_decode import tree_entries
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import content_at, differences, entry_at, file_at, files_of
 from pyvcs.paths.tree_paths import folders_above
+lazy from pyvcs.merge.display.file_rule_warnings import first_document_warnings, tree_warnings
+lazy from pyvcs.merge.tree.side import rules_in
 
 
 def unfit_rules_warnings(
@@ -54,10 +54,6 @@ def _rules_in(store: ObjectReader, tree: Oid) -> Rules:
 def _changed_rules_warnings(
     store: ObjectReader, tree: Oid, parents: Iterable[Oid]
 ) -> Iterator[str]:
-    # Most commits change no rules, and needn't load the engine.
-    from pyvcs.merge.display.file_rule_warnings import tree_warnings
-    from pyvcs.merge.tree.side import rules_in
-
     rules = _rules_in(store, tree)
     paths = [path for path, _ in files_of(store, tree)]
     if paths != [RULES_PATH]:  # If the rules come first, there is nothing to check them against.
@@ -82,9 +78,6 @@ def _added_file_warnings(
         path = find_document(after, added)
         if path is None or find_document(before, _paths_near(store, before, path)):
             continue
-        # Few commits add a first document, and the others needn't load the engine.
-        from pyvcs.merge.display.file_rule_warnings import first_document_warnings
-
         yield from first_document_warnings(rules, table, path, content_at(store, after, path))
 
 

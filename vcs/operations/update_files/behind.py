@@ -8,8 +8,6 @@ Here, the whole working tree stays on an older commit. For single files that kee
 while the rest is updated, see choose_held.py.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import Enum, auto
 

@@ -8,8 +8,6 @@ until a later update succeeds. Other commands only keep holding the files that a
 copies of the files. worktree/held_files.py explains how held files are recorded and read.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import replace

@@ -4,8 +4,6 @@ A held file has kept its old version while the rest of the working tree moved to
 example because a program has it open. choose_held.py decides which files are held.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 

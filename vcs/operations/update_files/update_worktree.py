@@ -4,12 +4,9 @@ Receiving commits only moves refs. The files change only if the owner runs a com
 `merge`) or has set `sync.follow`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING
 
 from pyvcs.conflicts.open_conflicts import (
     conflicts_in_tree,
@@ -36,11 +33,10 @@ from pyvcs.state.config import ConflictPolicy, unattended_policy
 from pyvcs.transaction import Transaction, transaction
 from pyvcs.worktree.held_files import TiedPaths
 from pyvcs.worktree.obstacles import local_only_test
-
-if TYPE_CHECKING:
-    from pyvcs.operations.update_files.choose_held import HeldPathPlanner
-    from pyvcs.worktree.update.plan_update import UpdatePlan
-    from pyvcs.worktree.update.updated_files import UpdatedFiles
+lazy from pyvcs.conflicts.ours.note_sides import note_update
+lazy from pyvcs.operations.update_files.choose_held import HeldPathPlanner, hold_old_copies
+lazy from pyvcs.worktree.update.plan_update import UpdatePlan
+lazy from pyvcs.worktree.update.updated_files import UpdatedFiles
 
 FOLLOW_KEY = "sync.follow"
 
@@ -221,9 +217,6 @@ def _follow(
         return UpdateResult(behind=Behind(BehindReason.NEEDS_MERGE))
     if conflicts is ConflictPolicy.STOP and (stop := stop_at_tip(replica, tip)):
         return UpdateResult(behind=Behind(stop.reason, stop.paths))
-    # A sync that brings nothing needn't load the planner.
-    from pyvcs.operations.update_files.choose_held import HeldPathPlanner, hold_old_copies
-
     tx.hold_filtered_content(tip)  # The plan depends on it.
     if hold and refs.position.commit is None:
         hold_old_copies(replica, tx, tip)
@@ -256,8 +249,6 @@ def _check_out(
     note_move_to_tip(replica, before=old.commit, after=tip)
     tx.commit(refs, _follow_command(old.branch), update)
     if any(parse_conflict_name(file.path) for file in update.replacements):
-        from pyvcs.conflicts.ours.note_sides import note_update  # It loads the engine.
-
         note_update(replica, update, before=old.commit)
     new_commit = None if tip == old.commit else tip
     return replace(

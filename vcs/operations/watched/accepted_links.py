@@ -4,8 +4,6 @@ The link's target lacks these versions, and we never write through a symlink. So
 moves them beside the link. See also worktree/linked_content.py.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Collection, Mapping
 from itertools import count

@@ -1,7 +1,5 @@
 """Recognize an archive with private files by the names and sizes that it lists."""
 
-from __future__ import annotations
-
 import os
 import re
 import tarfile

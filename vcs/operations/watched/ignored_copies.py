@@ -9,8 +9,6 @@ Cost.        One `lstat` for each ignored file that could be an original: for an
              that has changed.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container, Iterable, Iterator
 from functools import cache, partial

@@ -1,7 +1,5 @@
 """Hold back a table whose column has lost its leading zeros, as zip codes do in a spreadsheet."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator

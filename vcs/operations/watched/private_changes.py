@@ -4,8 +4,6 @@ In git, an ignore rule has no effect on a committed file, but you see what you c
 watcher, people add a rule to stop the sync, and then write something private into the file.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from pyvcs.merge.conflicts.names import subject_of

@@ -4,8 +4,6 @@ Being staged is not enough: `add .`, `mv` and `reset --soft` also stage files th
 A release lasts as long as the staged version that it was given for.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from dataclasses import replace
 

@@ -8,8 +8,6 @@ A full disk, a crash or a mistyped `>` empties a file. So an ignore file that ha
 not in force either, and waits itself. One that was always empty, or has only comments, is fine.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 

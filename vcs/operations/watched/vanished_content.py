@@ -7,8 +7,6 @@ The watcher and the hook `deploy` use this to notice an accident. They only stop
 lost, because people delete files every day.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from itertools import islice

@@ -4,8 +4,6 @@ The list is a `Review`, with the guards of every commit and those of this module
 commit, its log, `status`, the notification and the note in the folder all come from it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from typing import NamedTuple
 

@@ -8,8 +8,6 @@ path, so one that was moved, or added by a rebased commit, would reach the host 
 Likewise, an export doesn't undo the renaming of a file whose name our trees don't allow.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterable, Iterator

@@ -7,8 +7,6 @@ Invariant.   No sync joins or sends a branch while it has a commit that we saw t
 Not handled. If a commit was dropped before this replica saw it there, a sync sends it again.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager

@@ -3,8 +3,6 @@
 `CommitExport` copies commits, trees, files and tags, each after everything that it refers to.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field

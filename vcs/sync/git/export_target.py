@@ -6,8 +6,6 @@ refuse such a target, unless you have listed it in safe.directory. We also refus
 through a symlink which could have come from a commit.
 """
 
-from __future__ import annotations
-
 import os
 
 from pyvcs.errors import Refused

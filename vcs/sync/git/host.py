@@ -1,7 +1,5 @@
 """Talk to a git host. The program git does it, so your logins, ssh settings and proxies apply."""
 
-from __future__ import annotations
-
 import errno
 import json
 import math

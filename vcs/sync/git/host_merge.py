@@ -8,8 +8,6 @@ Termination. Each merge gives the host a commit by a person that it lacked. So r
              only each other's merges, however many hosts they have.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from contextlib import suppress
 
@@ -23,6 +21,9 @@ from pyvcs.operations.steps.heads import publish
 from pyvcs.replica import Replica
 from pyvcs.state.config import SIGN_KEY, is_on
 from pyvcs.transaction import transaction
+lazy from pyvcs.merge.heads.virtual_bases import merge_commits
+lazy from pyvcs.operations.steps.signing import signed
+lazy from pyvcs.queries.assumed import cache_assumed
 
 
 def next_tip(replica: Replica, *, ours: Collection[Oid], theirs: tuple[Oid, ...]) -> Oid:
@@ -36,11 +37,6 @@ def next_tip(replica: Replica, *, ours: Collection[Oid], theirs: tuple[Oid, ...]
         return heads[0]
     if not replica.shared.compare.only_in(ours, theirs):
         return theirs[0]
-    # Most pushes needn't load the engine.
-    from pyvcs.merge.heads.virtual_bases import merge_commits
-    from pyvcs.operations.steps.signing import signed
-    from pyvcs.queries.assumed import cache_assumed
-
     overlay = OverlayStore(replica.store)
     as_on_server = sorted(heads, key=lambda oid: (not history.graph.is_automatic(oid), oid))
     parents = sorted(heads, key=lambda oid: bool(history.missing(wants=theirs, haves=[oid])))

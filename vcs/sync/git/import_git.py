@@ -3,8 +3,6 @@
 `CommitImport` copies commits, trees, files and tags, each after everything that it refers to.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field

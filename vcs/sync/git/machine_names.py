@@ -4,8 +4,6 @@ The name is a part of a commit's id, so an export can't leave it out: the commit
 another one. So few commits record it (state/machine.py), and those go only with your consent.
 """
 
-from __future__ import annotations
-
 from pyvcs.objects.oid import Oid
 from pyvcs.replica import Replica
 from pyvcs.state.config import MACHINE_NAMES_KEY, is_on

@@ -4,8 +4,6 @@ The mirror is only a cache. It has a ref for each tip of the host, which is name
 Each address has its own, or one host could name a commit of another, and so have us merge it.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager

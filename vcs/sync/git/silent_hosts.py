@@ -8,8 +8,6 @@ Idea.        Git appends each packet that it sends or receives to a trace file, 
 Not handled. Ending git doesn't end the ssh that it has started. So ssh gets timeouts of its own.
 """
 
-from __future__ import annotations
-
 import math
 import os
 import re

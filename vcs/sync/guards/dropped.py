@@ -6,8 +6,6 @@ Not handled. A commit that has been synced on a shared branch goes to every remo
              because shared branches have to converge, and can't be rewritten.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from shlex import join
 

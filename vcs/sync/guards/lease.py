@@ -4,8 +4,6 @@ A sync or a watcher can move `origin/NAME` while you aren't looking. So a lease 
 check of git's `--force-if-includes`: what you replace must once have been on your branch.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from shlex import quote
 

@@ -1,11 +1,10 @@
 """Keep a sync or push by hand from sending our merge, if that breaks a rule such as `unique`."""
 
-from __future__ import annotations
-
 from pyvcs.history.violations import may_refuse
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 from pyvcs.rule_guard import RuleGuard
+lazy from pyvcs.operations.merge.branches import concurrent_merge_message
 
 _HINT = "correct the data, commit, and try again; `--no-verify` sends it as it is"
 
@@ -15,8 +14,6 @@ def check_merged_data(replica: Replica, *, ours: Refs, theirs: Refs) -> None:
     for branch, tip in ours.tips.items():
         if not may_refuse(replica.store, tip):
             continue
-        from pyvcs.operations.merge.branches import concurrent_merge_message  # loads the engine
-
         their_heads = list(filter(replica.store.has, theirs.branch(branch).oids))
         sent = [*replica.shared.heads(), *their_heads]
         unsent = set(replica.history.missing(wants=[tip], haves=sent))

@@ -1,7 +1,5 @@
 """Build the standard input of the pre-push hook, in the same format as git."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from pyvcs.objects.oid import OID_BYTES, Oid

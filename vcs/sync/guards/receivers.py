@@ -9,8 +9,6 @@ Invariant.   While you push a shared branch elsewhere, origin gets nothing unles
              Watchers skip a remote whose address was removed as a peer, whatever its settings say.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Collection
 from dataclasses import replace
@@ -23,6 +21,8 @@ from pyvcs.replica import Replica
 from pyvcs.state.location import is_same_location
 from pyvcs.state.remote import LocalPath, Remote, remote_urls
 from pyvcs.state.watcher import WATCHER, is_watched
+lazy from pyvcs.sync.peer.allowed_peers import peer_addresses
+lazy from pyvcs.sync.peer.peers import PeerStore
 
 
 def default_remote(
@@ -58,8 +58,6 @@ def naming_hint(replica: Replica, command: str) -> str:
 
 def _watched_hint(replica: Replica, command: str) -> str:
     """Return a hint on how to run `command` with an address that watchers sync with."""
-    from pyvcs.sync.peer.allowed_peers import peer_addresses  # Most commands needn't load it.
-
     choices = [
         f"`pyvcs {command} {quote(remote.name)}` ({remote})" for remote in watched_remotes(replica)
     ] or [f"`pyvcs {command} {quote(address)}`" for address in sorted(peer_addresses(replica))]
@@ -161,16 +159,12 @@ def _is_watched_remote(replica: Replica, remote: Remote) -> bool:
 
 
 def _is_removed_peer(replica: Replica, remote: Remote) -> bool:
-    from pyvcs.sync.peer.peers import PeerStore  # Most commands needn't load it.
-
     return PeerStore(replica.backend).is_removed(remote.address)
 
 
 def _reason_to_skip(replica: Replica, remote: Remote, branches: Collection[str] = ()) -> str | None:
     """Return why `remote` must not get the shared branches and `branches` unasked, or None."""
     if remote.name != DEFAULT_REMOTE and len(remote_urls(replica.config)) > 1:
-        from pyvcs.sync.peer.allowed_peers import peer_addresses  # Most commands needn't load it.
-
         return None if remote.address in peer_addresses(replica) else "you haven't chosen it"
     if not replica.may_send:
         return None

@@ -1,7 +1,5 @@
 """Find when we have last heard of each machine: by our call, by its call, or by its summary."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import NamedTuple
 from urllib.parse import urlsplit

@@ -1,7 +1,5 @@
 """Explain why a call to a peer over ssh has failed. Its record keeps only the message."""
 
-from __future__ import annotations
-
 import re
 
 from pyvcs.paths.tree_paths import shell_word

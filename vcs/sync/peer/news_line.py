@@ -7,8 +7,6 @@ Invariant.   News only says when to sync. A line never carries commits, and neve
              with the first news. So a revoked key stops working as soon as it does for syncs.
 """
 
-from __future__ import annotations
-
 import math
 import random
 import time

@@ -1,7 +1,5 @@
 """Recognize the address of our own folder in a list that all machines share."""
 
-from __future__ import annotations
-
 import os
 from contextlib import suppress
 

@@ -5,8 +5,6 @@ stores the result of the last attempt to reach each peer, and which peers the us
 never synced, so if it is lost, the user has to add those peers again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, replace
 from typing import Any

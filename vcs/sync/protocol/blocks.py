@@ -11,8 +11,6 @@ Objects are sent in dependency order: whatever an object refers to is in the sam
 earlier block, or is already at the receiver.
 """
 
-from __future__ import annotations
-
 import re
 import struct
 from collections.abc import Iterator

@@ -4,8 +4,6 @@ Fields are numbers, texts and bytes, little-endian, one after another. Each coun
 limit and with the remaining bytes before memory is allocated.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from struct import Struct
 

@@ -14,8 +14,6 @@ Source.      git's "skipping" negotiator and Mercurial's discovery choose sample
 Not handled. More than MAX_HAVES roots or heads.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from itertools import islice
 

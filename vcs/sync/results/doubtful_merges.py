@@ -4,8 +4,6 @@ We can't verify such a merge, and it may be forged, so the user is told. Merges 
 history get no warning, because a forger could name our own engine there: `fsck` checks them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from pyvcs.merge.engine_version import ENGINE

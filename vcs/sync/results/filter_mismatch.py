@@ -1,7 +1,5 @@
 """Explain how to recover when only one side of a sync has run `pyvcs filter` on its history."""
 
-from __future__ import annotations
-
 from pyvcs.errors import FilterMismatch
 from pyvcs.paths.tree_paths import shell_word
 from pyvcs.replica import Replica

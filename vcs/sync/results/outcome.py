@@ -1,7 +1,5 @@
 """The types that describe the results of a sync, fetch or push. wording.py formats them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from enum import Enum

@@ -1,7 +1,5 @@
 """Messages that tell the user that the current branch doesn't sync, because it isn't shared."""
 
-from __future__ import annotations
-
 from shlex import quote
 
 from pyvcs.queries.remotes import follows_shared, gone_from, is_private

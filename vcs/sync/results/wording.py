@@ -4,8 +4,6 @@ The command line, `pyvcs watch` and the library all use these functions, which n
 repository. The messages of exceptions are written where they are raised, not here.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from shlex import quote
 from typing import assert_never

@@ -4,8 +4,6 @@ Usually each branch gets the heads of both sides. Under the conflict policy `res
 would get a new conflict stays as it is, and update_files.py begins a merge for you to finish.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from dataclasses import replace

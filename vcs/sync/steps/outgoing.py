@@ -43,8 +43,6 @@ it a sentence and a hint in `wording.why_not_sent`. Then add a row to
 tests/vcs/sync/test_ways_out.py.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import NamedTuple

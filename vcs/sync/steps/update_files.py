@@ -4,8 +4,6 @@ If that tip has a conflict, the `ConflictPolicy` decides: `continue` writes the 
 `stop` changes no file, and `resolve` begins a merge if your own work causes the conflict.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pyvcs.conflicts.stop import stop_at_unsent
@@ -17,6 +15,8 @@ from pyvcs.replica import Replica
 from pyvcs.state.config import ConflictPolicy
 from pyvcs.sync.results import wording
 from pyvcs.sync.results.outcome import Refusal, StepResult, Unmerged
+lazy from pyvcs.operations.merge.branches import merge_other_heads, merge_pulled
+lazy from pyvcs.operations.update_files.list_held import held_warning
 
 
 class FileUpdate(NamedTuple):
@@ -62,8 +62,6 @@ def _begin_merge(replica: Replica, unmerged: Unmerged | None) -> UpdateResult | 
     tip = refs.current_tip
     if not (unmerged or (tip and refs.is_behind and stop_at_unsent(replica, tip))):
         return None
-    from pyvcs.operations.merge.branches import merge_other_heads, merge_pulled  # loads the engine
-
     merged = merge_pulled(replica, unmerged.tip) if unmerged else merge_other_heads(replica)
     if merged is None:
         return None
@@ -78,7 +76,4 @@ def held_note(replica: Replica) -> str:
 
     Call it only if there is at least one.
     """
-    # Most syncs needn't load shutil.
-    from pyvcs.operations.update_files.list_held import held_warning
-
     return held_warning(replica)

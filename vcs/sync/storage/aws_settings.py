@@ -5,8 +5,6 @@ reads only the environment. We refuse a profile that we can't follow, because ob
 Amazon's endpoint and to the role of the machine, which is somebody else.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from configparser import ConfigParser

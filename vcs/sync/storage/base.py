@@ -10,8 +10,6 @@ ignore file names that they don't recognize.
 Source.      The `Backend` of restic, without ranges and locks.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import dataclass
 from typing import Protocol

@@ -5,8 +5,6 @@ Credentials come from the usual places for each service: environment variables, 
 services' XML and JSON error responses are translated into one-sentence error messages.
 """
 
-from __future__ import annotations
-
 import os
 import random
 import re

@@ -7,8 +7,6 @@ Idea.        A cache stays on its branch when others are added, so a new cache c
 Cost.        One read for a push that adds a branch, and a write if the record is out of date.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pyvcs.errors import Corrupt, Usage

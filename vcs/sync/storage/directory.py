@@ -4,8 +4,6 @@ To work on FAT and exFAT, it uses lower-case names, and no links, locks or permi
 written under a temporary name, flushed to disk, and then renamed.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import posixpath

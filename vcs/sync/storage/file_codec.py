@@ -4,17 +4,17 @@ Each data file contains a random salt, which makes it unique, and is named after
 lets readers detect damage. docs/formats/storage.md specifies the format.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
-from typing import TYPE_CHECKING
+lazy from concurrent.futures import Future, ThreadPoolExecutor
 
 from blake3 import blake3
+lazy from cryptography.exceptions import InvalidTag
+lazy from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
 
 from pyvcs.errors import (
     INSTALL,
@@ -29,10 +29,6 @@ from pyvcs.history.notices import Notice, by_history, decode_notices, encode_not
 from pyvcs.state.location import FORMAT_KEY, STORAGE_FORMAT
 from pyvcs.sync.keys import KnownEncryption
 from pyvcs.sync.storage.base import Storage
-
-if TYPE_CHECKING:
-    from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
-
 
 MAX_FILE_BYTES = 16 * 1024 * 1024
 """The size limit for a file on the remote. Readers skip larger ones without reading them."""
@@ -327,8 +323,6 @@ class StorageFiles:
             raise foreign
         if self._key is None:
             return content
-        from cryptography.exceptions import InvalidTag  # an optional library
-
         try:
             return _cipher(self._key, salt).decrypt(_NONCE, content, label.encode())
         except InvalidTag:
@@ -344,8 +338,6 @@ class StorageFiles:
         if self._threads == 1:
             yield from map(transfer, items)
             return
-        from concurrent.futures import Future, ThreadPoolExecutor  # A folder needn't load them.
-
         with ThreadPoolExecutor(self._threads) as threads:
             started: list[Future[Result]] = []
             for item in items:

@@ -12,8 +12,6 @@ usable      It is live and whole, and so are the segments it depends on. A new c
             so a push doesn't need to upload its commits again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from itertools import groupby

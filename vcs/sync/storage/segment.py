@@ -4,8 +4,6 @@ This module encodes and decodes their headers, and chooses which segments to com
 there are too many. docs/formats/storage.md specifies the format.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Mapping, Sequence

@@ -8,8 +8,6 @@ Termination. We do so only if the remote lacks a commit of ours that is not a me
              Without that condition, replicas would merge each other's merges forever.
 """
 
-from __future__ import annotations
-
 from pyvcs.errors import CannotSign, IdentityUnknown
 from pyvcs.merge.engine_version import is_reproducible
 from pyvcs.merge.heads.canonical_merge import flatten
@@ -17,6 +15,9 @@ from pyvcs.objects.oid import Oid
 from pyvcs.operations.steps.heads import choose_tip, publish_object, with_heads
 from pyvcs.refs.ref import BranchUpdate, Ref, Refs, branch_updates
 from pyvcs.replica import Replica
+lazy from pyvcs.operations.merge.branches import concurrent_merge_message
+lazy from pyvcs.operations.steps.new_commit import CommitInfo, new_commit
+lazy from pyvcs.queries.assumed import assumed_by
 
 
 def with_own_merges(replica: Replica, *, ours: Refs, theirs: Refs, merged: Refs) -> Refs:
@@ -76,11 +77,6 @@ def _commit_merge(replica: Replica, move: BranchUpdate, theirs: Ref) -> Oid:
 
     It reuses the tree of the automatic merge `move.after`.
     """
-    # Most syncs merge nothing, and needn't load these.
-    from pyvcs.operations.merge.branches import concurrent_merge_message
-    from pyvcs.operations.steps.new_commit import CommitInfo, new_commit
-    from pyvcs.queries.assumed import assumed_by
-
     assert move.before is not None
     assert move.after is not None
     author = replica.identity()

@@ -1,7 +1,5 @@
 """Check the uncommitted edits that an update has merged, like the result of any other merge."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from pyvcs.merge.file.merged_file import FileConflict

@@ -5,8 +5,6 @@ its conflicts go into a conflict file beside it. But nothing is committed, so bo
 and the conflict files are uncommitted changes afterwards.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import replace
 from typing import NamedTuple

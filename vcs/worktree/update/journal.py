@@ -3,8 +3,6 @@
 It is written before the first file changes, and removed after the refs have changed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 

@@ -3,8 +3,6 @@
 This loads the merge engine. Most checkouts meet no edit, so they import it only if they do.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pyvcs.merge.assumptions import Assumption

@@ -4,8 +4,6 @@
 they also need to know what else was *carried* along, to bring that back, too.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 from collections.abc import Collection, Iterator, Sequence

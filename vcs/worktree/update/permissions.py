@@ -12,8 +12,6 @@ Cost.        If any path was restricted, each commit on the way is compared with
 Not handled. A commit that renames a file, and rewrites so much that it is no longer similar.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Collection, Iterable, Iterator, Mapping
@@ -39,6 +37,8 @@ from pyvcs.state.permissions import OWNER_ONLY_FILE, OWNER_ONLY_FOLDER, Permissi
 from pyvcs.worktree.private_files import LastPermissions, is_closed, permissions_reader, usual_mode
 from pyvcs.worktree.update.updated_files import UpdatedFiles
 from pyvcs.worktree.worktree import Worktree
+lazy from pyvcs.merge.tree.renames.detect import detect_renames
+lazy from pyvcs.merge.tree.renames.similarity import MAX_BYTES, Spans, similarity, spans_of
 
 _MIN_SHORTENED = MAX_NAME - len(" (aside 3f2a9c1e00)")
 _EMPTY = oid_of(encode(b""))
@@ -282,9 +282,6 @@ def _moved_onto(
 
     So `.env.example` stays open if one commit edits it and removes the similar `.env`.
     """
-    # Few updates need these.
-    from pyvcs.merge.tree.renames.detect import detect_renames
-    from pyvcs.merge.tree.renames.similarity import MAX_BYTES, Spans, similarity, spans_of
 
     def spans(file: File) -> Spans:
         return spans_of(store.blob_up_to(file.oid, MAX_BYTES) or b"")

@@ -10,8 +10,6 @@ its conflict files is added, changed or deleted.
 Commands don't call this module. They choose a policy of `UpdatePlanner` (plan_update.py).
 """
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
@@ -42,10 +40,11 @@ from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.update.replace_files import Replacement
 from pyvcs.worktree.update.untracked_files import untracked_files
 from pyvcs.worktree.worktree import Worktree, WorktreeEntry, file_mode
+lazy from pyvcs.merge.rules.rules import Rules
+lazy from pyvcs.worktree.update.merge_edit import merge_edit, rules_for_edits
 
 if TYPE_CHECKING:
     from pyvcs.merge.assumptions import Assumption
-    from pyvcs.merge.rules.rules import Rules
 
 
 class OnEdit(Enum):
@@ -321,8 +320,6 @@ class _CheckoutPlanner:
             return None
         if base is None and self._is_local_only(path):
             return None  # after a merge, the next commit would publish it
-        from pyvcs.worktree.update.merge_edit import merge_edit  # It loads the merge engine.
-
         merged = merge_edit(
             self._overlay, self._worktree, ours, base=base, theirs=theirs, rules=self._rules
         )
@@ -417,8 +414,6 @@ class _CheckoutPlanner:
 
     @functools.cached_property
     def _rules(self) -> Rules:
-        from pyvcs.worktree.update.merge_edit import rules_for_edits  # It loads the merge engine.
-
         assert self._target.commit is not None
         return rules_for_edits(self._overlay, before=self._cache.commit, after=self._target.commit)
 

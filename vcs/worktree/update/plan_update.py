@@ -1,7 +1,5 @@
 """Plan a change of the working tree. No file changes until updater.py applies the plan."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
@@ -28,11 +26,12 @@ from pyvcs.worktree.update.move_paths import Moves, carried_paths
 from pyvcs.worktree.update.plan_checkout import CheckoutPlan, OnEdit, plan_checkout
 from pyvcs.worktree.update.replace_files import Replacement, same_name
 from pyvcs.worktree.worktree import Worktree
+lazy from pyvcs.history.commit_history import CommitHistory
+lazy from pyvcs.merge.conflicts.conflict import Origin
+lazy from pyvcs.worktree.update.conflicting_edits import with_conflicting_edits
 
 if TYPE_CHECKING:
-    from pyvcs.history.commit_history import CommitHistory
     from pyvcs.merge.assumptions import Assumption
-    from pyvcs.merge.conflicts.conflict import Origin
 
 MAX_FOLLOWED_COMMITS = 1000
 """`switch` looks for a `rm --cached` in only so many of the newest commits; a sync, in all."""
@@ -188,9 +187,6 @@ class UpdatePlanner:
         """
         checkout = self._plan(before, after, OnEdit.MERGE_INCOMING, held=held)
         if checkout.blocking_paths or checkout.resolved_by_both:
-            # Most syncs meet no such edit, and needn't load the merge of trees.
-            from pyvcs.worktree.update.conflicting_edits import with_conflicting_edits
-
             merged = with_conflicting_edits(self._worktree, checkout, origin)
             if not self.edited_conflict_files(before, merged.merged_edits):
                 checkout = merged

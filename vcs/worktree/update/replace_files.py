@@ -5,8 +5,6 @@ tree changes, even if a symlink replaces a directory at the same time. Systems w
 (Windows) check the directories right before.
 """
 
-from __future__ import annotations
-
 import os
 import time
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Bring back the old files after an update of the working tree failed, or was killed."""
 
-from __future__ import annotations
-
 import errno
 from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass
@@ -17,6 +15,7 @@ from pyvcs.worktree.update.plan_update import UpdatePlan, replacement_at
 from pyvcs.worktree.update.replace_files import FileWriter, Replacement, updated_files
 from pyvcs.worktree.worktree import Worktree, WorktreeEntry
 from pyvcs.worktree.writers import Writers
+lazy from pyvcs.worktree.update.merge_edit import merge_edit
 
 
 @dataclass(frozen=True, slots=True)
@@ -128,8 +127,6 @@ def _merge_later_edit(
         return None
     if not _are_stored(store, [new, old]):
         return None
-    from pyvcs.worktree.update.merge_edit import merge_edit  # It loads the merge engine.
-
     overlay = OverlayStore(store)
     merged = merge_edit(overlay, worktree, edited, base=new, theirs=old)
     if merged is None:

@@ -5,8 +5,6 @@ which it is created. No commit takes them; see changes.py. The file `temporary-f
 repository has the common start of their names, and then their folders, all separated by zero bytes.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterable

@@ -9,8 +9,6 @@ Idea.        Follow each file through the commits in between, also through renam
 Cost.        One comparison of trees for each commit.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 
 from pyvcs.objects.oid import Oid

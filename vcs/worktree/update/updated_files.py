@@ -1,7 +1,5 @@
 """What an update does to the files: which it writes, removes and renames."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cached_property
 
@@ -9,6 +7,7 @@ from pyvcs.errors import PyvcsError
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import File
 from pyvcs.refs.operation_log import FileChanges
+lazy from pyvcs.merge.tree.renames.detect import detect_renames
 
 
 class UpdatedFiles:
@@ -42,8 +41,6 @@ class UpdatedFiles:
     ) -> dict[bytes, bytes]:
         if not (removed and created):
             return {}
-        from pyvcs.merge.tree.renames.detect import detect_renames  # Few updates need it.
-
         try:
             return detect_renames(self._store, removed, created)
         except PyvcsError:  # A damaged old version must not stop the update.

@@ -12,8 +12,6 @@ Invariant.   The content of an old file is in the store before it is replaced. E
 restores the files that `journal.py` lists.
 """
 
-from __future__ import annotations
-
 import os
 import time
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
@@ -58,6 +56,7 @@ from pyvcs.worktree.update.temporary_files import remove_temporary_files
 from pyvcs.worktree.update.updated_files import UpdatedFiles
 from pyvcs.worktree.worktree import FileStat, Worktree, entry_of_stat, file_mode
 from pyvcs.worktree.writers import Writers
+lazy from pyvcs.worktree.update.check_edits import failed_check_warnings
 
 
 class WorktreeUpdater:
@@ -298,8 +297,6 @@ class WorktreeUpdater:
 
     def _warn_of_failed_checks(self, plan: UpdatePlan) -> None:
         if plan.merges:  # Most updates needn't load the checks.
-            from pyvcs.worktree.update.check_edits import failed_check_warnings
-
             for warning in failed_check_warnings(self._store, plan.merges):
                 self._warn(warning)
 

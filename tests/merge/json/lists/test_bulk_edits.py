@@ -1,7 +1,5 @@
 """A migration doubles and drops no record, however long its list is."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The key of a list can say that its items run in order. pyvcs then guesses no order."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

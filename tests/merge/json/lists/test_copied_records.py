@@ -1,7 +1,5 @@
 """A copied or renumbered record puts no other record in conflict."""
 
-from __future__ import annotations
-
 import json
 from operator import attrgetter
 from pathlib import Path

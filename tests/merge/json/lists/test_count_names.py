@@ -1,7 +1,5 @@
 """To count the copies of a moved value, a merge names only the containers that may equal it."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """What both sides insert at one position stays, unless a person has to look at it."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

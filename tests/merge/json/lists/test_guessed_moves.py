@@ -1,7 +1,5 @@
 """Without the rule `moves`, each side of a conflict still has every card of a board once."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from itertools import combinations, product
 from typing import Any

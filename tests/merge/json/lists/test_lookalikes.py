@@ -1,7 +1,5 @@
 """If two additions at one place look like one thing, you are asked, and told what they share."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """A move conflicts with the deletion of its item, and with another move. Other edits survive."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from random import Random
 from typing import Any

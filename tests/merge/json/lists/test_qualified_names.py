@@ -1,7 +1,5 @@
 """An object of Kubernetes is known by its kind, its namespace and its name."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

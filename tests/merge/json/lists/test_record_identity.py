@@ -1,7 +1,5 @@
 """An edit stays with its record."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

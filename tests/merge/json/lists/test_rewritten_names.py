@@ -1,7 +1,5 @@
 """Records whose names and texts were all rewritten leave nothing to recognize them by."""
 
-from __future__ import annotations
-
 from pyvcs.merge import merge_json
 
 ENGLISH = [

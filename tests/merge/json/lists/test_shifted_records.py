@@ -1,7 +1,5 @@
 """A record with a unique string is the same wherever it stands, like a row of a table."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

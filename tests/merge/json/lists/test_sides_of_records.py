@@ -1,7 +1,5 @@
 """Taking a side leaves one version of each record, and cuts none."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

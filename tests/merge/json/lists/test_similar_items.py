@@ -1,7 +1,5 @@
 """The index finds what comparing all pairs would, and a limit only ever causes a conflict."""
 
-from __future__ import annotations
-
 from collections import Counter
 from random import Random
 from typing import Any

@@ -1,7 +1,5 @@
 """In a `strict` list, you are asked about every doubt."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """In a list of distinct strings, an item is the same wherever it stands."""
 
-from __future__ import annotations
-
 import pytest
 
 from support.mirrored import merged_both_ways

@@ -1,7 +1,5 @@
 """A record without an id is known by the strings that no other record has."""
 
-from __future__ import annotations
-
 import json
 from functools import partial
 from typing import Any

@@ -1,7 +1,5 @@
 """An edit never moves to a lookalike of the file in which it was made."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """Files that differ only in one line, which changes as they move."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import islice, product
 

@@ -1,7 +1,5 @@
 """Each limit of the search for renames, with a merge at the limit and one beyond it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import islice, product
 from string import ascii_lowercase

@@ -3,8 +3,6 @@
 git is asked in the same run. Where it merges otherwise, the scenario says why.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

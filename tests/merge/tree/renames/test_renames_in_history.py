@@ -1,7 +1,5 @@
 """The commits of a side decide whether a file was renamed, and not the likeness of two trees."""
 
-from __future__ import annotations
-
 from itertools import permutations
 
 import pytest

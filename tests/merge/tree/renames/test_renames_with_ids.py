@@ -1,7 +1,5 @@
 """JSON files with different ids are different records, however similar they are."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """How alike two contents are, and which of many are most alike, beside a slow oracle and git."""
 
-from __future__ import annotations
-
 import random
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A file with the rule `strict` is renamed only with equal content."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

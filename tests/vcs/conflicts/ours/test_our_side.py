@@ -1,7 +1,5 @@
 """Ours is the side that your file had, also if one side was written on top of the other."""
 
-from __future__ import annotations
-
 import json
 import os
 from itertools import permutations

@@ -4,8 +4,6 @@ The story says what to expect, not pyvcs. To save time, all changes take a way t
 folder of its own.
 """
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Callable, Mapping

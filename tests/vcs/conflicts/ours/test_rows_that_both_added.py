@@ -1,7 +1,5 @@
 """A row that both sides added is in two conflicts, and each side owns one of the copies."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A filter in one repository: what goes, what stays, and what it says."""
 
-from __future__ import annotations
-
 import json
 import os
 import random

@@ -1,7 +1,5 @@
 """Replicas are refused until they follow a filter, and then they sync as before."""
 
-from __future__ import annotations
-
 import json
 import shlex
 import shutil

@@ -1,7 +1,5 @@
 """A folder that joins with old files doesn't publish again what a filter has removed."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A filter loses no file of this machine, and no commit brings a removed one back."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """`filter --replace` filters all that a folder or bucket has, or it refuses."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from pathlib import Path

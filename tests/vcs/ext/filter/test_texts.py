@@ -1,7 +1,5 @@
 """A text is found and replaced in any content, however that is cut into pieces."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 import pytest

@@ -1,7 +1,5 @@
 """git itself, merging with pyvcs: real merges, rebases and conflicts."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """The lines that let git call the driver: where they stand, and that nothing else is touched."""
 
-from __future__ import annotations
-
 import json
 import os
 import shlex

@@ -1,7 +1,5 @@
 """The versions that a merge has parsed give the markers that their texts would give."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from random import Random
 

@@ -1,7 +1,5 @@
 """Mercurial, merging with pyvcs as docs/guides/git.md says. Needs hg, which pip brings."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """Suggestions in a plain git repository: in the driver, and with `pyvcs resolve --suggested`."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """In a merge of git, `resolve` takes one side of only the disputed values."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A replicated reducer on real sockets. tests/e2e/test_examples.py has a ring of processes."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from typing import Any

@@ -1,7 +1,5 @@
 """People type groups of digits after one number, in any order, and with fixed commit ids."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -1,7 +1,5 @@
 """What a conflict card says: who has answered it, and the names of its cells, lists and items."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Neither a conflict's card nor the check of an edit reads all rows of a long table."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.ext.live.document_version import DocumentReader

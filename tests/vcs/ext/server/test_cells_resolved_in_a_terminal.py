@@ -1,7 +1,5 @@
 """A card shows a cell as you have resolved it in a terminal, even before you commit that."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

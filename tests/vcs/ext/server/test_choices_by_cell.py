@@ -1,7 +1,5 @@
 """A request that selects cells is held to the same checks as one for the whole row."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A page declares a key only where it may, and commits nothing else with it."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """What a page can do with a conflict whose file has changed since the merge."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

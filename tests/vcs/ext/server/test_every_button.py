@@ -1,7 +1,5 @@
 """Every conflict has a card, and each button does what the card shows, or says what it drops."""
 
-from __future__ import annotations
-
 import os
 from collections import Counter
 from pathlib import Path

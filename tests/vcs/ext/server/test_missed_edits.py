@@ -1,7 +1,5 @@
 """A server loses no move, and no third person's words, when edits of live JSON cross."""
 
-from __future__ import annotations
-
 from itertools import count, permutations
 
 import pytest

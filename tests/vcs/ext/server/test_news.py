@@ -1,7 +1,5 @@
 """Clients that wait for news over HTTP: what they cost, and what ends their wait."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Iterator
 from contextlib import ExitStack, closing

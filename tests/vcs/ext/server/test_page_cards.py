@@ -1,7 +1,5 @@
 """A card on the page of conflicts says what is at stake, and each button does what it says."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A choice on the page of conflicts does what its card shows, although others work meanwhile."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

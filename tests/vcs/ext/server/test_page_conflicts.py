@@ -1,7 +1,5 @@
 """The page of conflicts in a real browser: what it says and offers, and what you can type."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """No button on a page loses, doubles or overwrites a card whose list is in conflict."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

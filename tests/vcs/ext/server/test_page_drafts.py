@@ -1,7 +1,5 @@
 """A file that isn't live is a draft in the browser, until you save it."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator
 from contextlib import closing

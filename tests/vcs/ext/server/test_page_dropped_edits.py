@@ -1,7 +1,5 @@
 """The pages refuse a side that would drop undisputed edits, until you have seen them and insist."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The form in a real browser: an action belongs to its record, and nothing typed disappears."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """An edit on a page changes only the bytes that were edited, whatever the line ends are."""
 
-from __future__ import annotations
-
 import json
 import random
 import re

@@ -1,7 +1,5 @@
 """The page says what has happened: after a lost response, in the history, and at signing in."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

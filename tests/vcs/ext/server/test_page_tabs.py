@@ -1,7 +1,5 @@
 """Many tabs share the six connections that a browser opens to a host."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from typing import Any
 

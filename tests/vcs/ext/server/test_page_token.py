@@ -1,7 +1,5 @@
 """A page sends its token only to the API of its own repository, though others share its origin."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Two people type in one live document, in a real browser."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator
 from typing import Any

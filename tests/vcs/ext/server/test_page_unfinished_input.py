@@ -1,7 +1,5 @@
 """What you have begun in a page stays yours, whatever others do meanwhile."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The pages of a file and its history act on the right file, and show only what they may."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs import Repository

@@ -1,7 +1,5 @@
 """A page and a watcher, in a real browser: the banner of `pyvcs ui`, and edits of one file."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from contextlib import closing

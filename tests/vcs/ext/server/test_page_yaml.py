@@ -1,7 +1,5 @@
 """A text that you type into a YAML value stays a text for every YAML loader."""
 
-from __future__ import annotations
-
 import json
 from contextlib import closing
 from pathlib import Path

@@ -3,8 +3,6 @@
 All sockets are on 127.0.0.1. Other addresses are only written into requests.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A device with a wrong token learns why its commits stay unsent."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Two people go on typing in a live document after it has been renamed."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.conflicts.open_conflicts import conflicts_in_commit

@@ -3,8 +3,6 @@
 test_routes_and_tokens.py has the table of all routes.
 """
 
-from __future__ import annotations
-
 import json
 import threading
 from collections.abc import Callable, Iterator

@@ -3,8 +3,6 @@
 The rows come from the application, so a new route is tested without a change here.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import secrets

@@ -1,7 +1,5 @@
 """CSV and TSV files are shown as tables, and their changes as the cells of `pyvcs diff`."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

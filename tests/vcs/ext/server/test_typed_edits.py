@@ -1,7 +1,5 @@
 """Several people type at one position of a live text."""
 
-from __future__ import annotations
-
 import random
 import re
 import time

@@ -1,7 +1,5 @@
 """People type at one position while their server is killed, has a twin, or uses a bucket."""
 
-from __future__ import annotations
-
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Several people type in one line of a live document, through a real server. Nobody deletes."""
 
-from __future__ import annotations
-
 from contextlib import ExitStack
 from dataclasses import dataclass
 from pathlib import Path

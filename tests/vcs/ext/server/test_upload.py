@@ -1,7 +1,5 @@
 """A long push goes in parts: it resumes, and its parts give nobody more rights or more room."""
 
-from __future__ import annotations
-
 import os
 import random
 import time

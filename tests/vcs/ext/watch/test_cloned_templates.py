@@ -1,7 +1,5 @@
 """If the first `watch` in a clone names another address, its origin gets nothing unasked."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """An idle watcher scans nothing, and yet it misses nothing."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

@@ -1,7 +1,5 @@
 """A commit that replaces a file by a folder, or the reverse, has all that belongs to that."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

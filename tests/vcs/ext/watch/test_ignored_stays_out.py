@@ -1,7 +1,5 @@
 """A watcher sends no ignored content under another name, nor because its rule was wiped out."""
 
-from __future__ import annotations
-
 import json
 import os
 import shlex

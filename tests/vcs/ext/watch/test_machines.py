@@ -1,7 +1,5 @@
 """`watch HOST:PATH HOST:PATH`: machines that sync directly. A script stands in for ssh."""
 
-from __future__ import annotations
-
 import os
 import re
 import signal

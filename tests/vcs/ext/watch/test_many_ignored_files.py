@@ -1,7 +1,5 @@
 """A watcher doesn't look at each ignored file for each edit, and still sends none of them."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

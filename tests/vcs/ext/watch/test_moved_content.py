@@ -1,7 +1,5 @@
 """You move files to another disk, and leave a symlink. The other machines keep them."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator

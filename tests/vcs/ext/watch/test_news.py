@@ -1,7 +1,5 @@
 """A watcher rests until there is news, even after a mishap. A script stands in for ssh."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import signal

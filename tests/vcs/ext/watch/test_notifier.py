@@ -1,7 +1,5 @@
 """The hook `notify` runs once for a problem that lasts, and once for its end."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """What only you can read in a watched folder arrives like that, and nothing else is closed."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """A new watcher says so if other accounts may read what arrives, or what it sends."""
 
-from __future__ import annotations
-
 import os
 import re
 import struct

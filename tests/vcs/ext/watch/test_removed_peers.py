@@ -1,7 +1,5 @@
 """A peer that was removed is not called again, whatever else names its address."""
 
-from __future__ import annotations
-
 import random
 from functools import partial
 from pathlib import Path

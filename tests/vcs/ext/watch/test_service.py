@@ -1,7 +1,5 @@
 """What `watch --install` writes. tests/e2e/test_watch_service.py runs it under a real systemd."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from pathlib import Path

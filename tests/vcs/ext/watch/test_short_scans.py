@@ -1,7 +1,5 @@
 """A scan that skips quiet folders finds what a full one does. A lost event loses no edit."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """A sync can wait for its remote for minutes, while you and other syncs change the repository."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from functools import partial
@@ -14,7 +12,7 @@ from pyvcs.errors import ConnectionLost, FilterMismatch, ObjectsLacking
 from pyvcs.ext.watch.background import new_gossip
 from pyvcs.ext.watch.gossip import Gossip
 from pyvcs.replica import Replica
-from pyvcs.sync.peer.transports import open_url
+from pyvcs.sync.peer import client
 from pyvcs.sync.transfer.quarantine import ObjectReceiver
 from support.leaks import SECRET, leaking_team, own_files_with, run_filter
 from support.replication.exchanges import run_over
@@ -85,7 +83,7 @@ def test_a_remote_that_you_give_up_meanwhile_gets_no_later_commit(
 
     with Replica.open(ann.folder) as here, Replica.open(ann.folder.parent / "hub") as hub:
         wire = SlowWire(hub, meanwhile)
-        monkeypatch.setattr(open_url, "open_transport", lambda *_, **__: wire)
+        monkeypatch.setattr(client, "open_transport", lambda *_, **__: wire)
         [attempt] = gossip_of(here).step()
     assert not attempt.error
     assert ("private" in ann.run("-C", "../hub", "log", "main").out) == is_sent

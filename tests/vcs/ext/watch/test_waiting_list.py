@@ -1,7 +1,5 @@
 """You can always see what a watcher holds back, and `pyvcs add PATH` sends it."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

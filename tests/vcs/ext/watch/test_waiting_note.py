@@ -1,7 +1,5 @@
 """The note that lists the files that wait stays on this machine."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

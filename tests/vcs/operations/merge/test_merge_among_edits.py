@@ -3,8 +3,6 @@
 What it does not touch stays. So it is with git's merges (t6431, t6436), renames among them.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

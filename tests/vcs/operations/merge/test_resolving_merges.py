@@ -1,7 +1,5 @@
 """Each command that makes or copies a person's merge lets it name the files that it resolves."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Summaries of watchers: what is an alarm, how it travels, and when it ends."""
 
-from __future__ import annotations
-
 import json
 import re
 from itertools import pairwise

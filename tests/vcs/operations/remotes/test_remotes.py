@@ -1,7 +1,5 @@
 """The addresses of remotes."""
 
-from __future__ import annotations
-
 import os
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A file that stepped aside is a file of its own, also when you resolve conflicts."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

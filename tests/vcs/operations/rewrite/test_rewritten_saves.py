@@ -1,7 +1,5 @@
 """The saves of a program count once, also if you pick, revert, rebase or amend them."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """`upper` builds on `lower`. You rewrite `lower`, and then rebase `upper` onto it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

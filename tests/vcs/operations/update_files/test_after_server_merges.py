@@ -1,7 +1,5 @@
 """What commands make of a merge that a server committed: it is nobody's own work."""
 
-from __future__ import annotations
-
 import json
 import os
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """After a sync: the working tree follows its branch, and takes its edits along when they merge."""
 
-from __future__ import annotations
-
 import json
 import os
 import random

@@ -3,8 +3,6 @@
 No ref has moved then, what came is whole, and the same words go on from there.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Conflicts that travel through git: an export and an import anywhere give the same commits."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

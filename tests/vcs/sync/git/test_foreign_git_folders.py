@@ -1,7 +1,5 @@
 """What others put into a folder neither starts a program nor misleads an import or an export."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

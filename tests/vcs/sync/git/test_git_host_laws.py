@@ -4,8 +4,6 @@ Nobody forces a push. Then the replicas converge, stop writing merges, lose no e
 fast-forward the hosts. That also holds if pushes race, and if syncs are killed.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -1,7 +1,5 @@
 """A bare git repository is the remote of Ann, while Gil uses it with plain git."""
 
-from __future__ import annotations
-
 import base64
 import os
 import platform

@@ -1,7 +1,5 @@
 """Work through a real Gitea. Ann uses pyvcs over https, Bob over ssh, and Gus uses plain git."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """With a git remote, you see and write ids that your colleagues can look up."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Histories of git here and back: the same commits, whatever is odd about them."""
 
-from __future__ import annotations
-
 import os
 import random
 from dataclasses import replace

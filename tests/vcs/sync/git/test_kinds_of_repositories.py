@@ -1,7 +1,5 @@
 """Git URLs, SHA-256 and partial clones either work, or say what to do instead."""
 
-from __future__ import annotations
-
 import os
 import shlex
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """In a clone from git, messages show git's id of a commit, while your data keeps what you wrote."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

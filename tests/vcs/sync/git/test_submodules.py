@@ -1,7 +1,5 @@
 """Submodules in merges of a history of git: git is asked for the same merges."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """`NewsLine` over ssh and HTTP: what it hears, and how it copes with trouble."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """Frames: messages in whatever pieces they come, and compressed ones within bounds."""
 
-from __future__ import annotations
-
 import struct
 
 import pytest

@@ -1,7 +1,5 @@
 """A bucket is reached at the service, and with the keys, that the AWS tools would use."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 test_storages.py has the contract of all storages.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import socket

@@ -1,7 +1,5 @@
 """Two writers that compact at the same time leave two copies, and don't compact those again."""
 
-from __future__ import annotations
-
 import os
 
 import pytest

@@ -1,7 +1,5 @@
 """Replaced segments stay in a folder for a day: they cost little, and serve as spare copies."""
 
-from __future__ import annotations
-
 import cProfile
 import os
 

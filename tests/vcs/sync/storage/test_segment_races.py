@@ -3,8 +3,6 @@
 Writers are greenlets, and the seed decides which one runs after each request.
 """
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from collections.abc import Callable, Collection

@@ -4,8 +4,6 @@
 another one, set PYVCS_TEST_STORAGE to an address there.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

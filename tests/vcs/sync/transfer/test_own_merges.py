@@ -1,7 +1,5 @@
 """If a sync by hand merges your unsent commits, the merge is your commit, and its id lasts."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The quarantine publishes nothing that it has not verified, in whatever order it is used."""
 
-from __future__ import annotations
-
 import pytest
 
 from pyvcs.errors import ObjectsLacking

@@ -1,7 +1,5 @@
 """On macOS and Windows, too, a file keeps its access control list. Linux: test_permissions.py."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

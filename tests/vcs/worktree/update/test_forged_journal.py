@@ -1,7 +1,5 @@
 """A journal can't lead a rollback out of the working tree."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """An incoming change doesn't change who can read a file or folder."""
 
-from __future__ import annotations
-
 import errno
 import os
 from collections.abc import Iterator

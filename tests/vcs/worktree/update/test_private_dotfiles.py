@@ -1,7 +1,5 @@
 """In your home folder, new dotfiles are only for you. Everywhere else, the umask decides."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """An update renames a file that only has a new name, and knows the files that it has written."""
 
-from __future__ import annotations
-
 import errno
 import os
 import shutil

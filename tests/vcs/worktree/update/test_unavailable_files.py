@@ -1,7 +1,5 @@
 """What cannot be checked out stays in the store; everything else is checked out and syncs."""
 
-from __future__ import annotations
-
 import os
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """After `rm --cached`, a machine keeps its copy, however many commits it receives at once."""
 
-from __future__ import annotations
-
 from shlex import split
 
 import pytest

@@ -1,7 +1,5 @@
 """Files of the working tree are replaced together or not at all, and never with an edit in them."""
 
-from __future__ import annotations
-
 import gc
 import os
 import sys

@@ -5,8 +5,6 @@ Idea.        Markers go into the source of a cell. Where whole cells are in conf
 Source.      nbdime shows conflicts inside cells, too; nbformat 4.5 defines the ids of cells.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from itertools import count
 from typing import Any

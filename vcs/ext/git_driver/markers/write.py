@@ -3,8 +3,6 @@
 These texts are never stored, so they are no part of the engine, and may change.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Find who has resolved a conflict, and how: after it is gone, or after it has reopened."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from functools import partial
 from itertools import islice

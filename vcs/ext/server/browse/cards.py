@@ -1,7 +1,5 @@
 """Describe conflicts for the page: the choices of each, and what each choice gives."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Propose the key of a table or list on a card, and read the key that a page declares."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pyvcs.errors import Usage

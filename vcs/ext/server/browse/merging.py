@@ -5,8 +5,6 @@ one changes the working tree, as `pyvcs resolve` does. Resolving the last one fi
 but not a rebase, cherry-pick or revert.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

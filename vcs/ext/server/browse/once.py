@@ -1,7 +1,5 @@
 """Let a request that a page repeats, because its response was lost, make only one commit."""
 
-from __future__ import annotations
-
 import threading
 from collections import deque
 from collections.abc import Callable

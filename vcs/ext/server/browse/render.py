@@ -7,11 +7,14 @@ Some texts keep the regular expressions of these libraries busy for hours, and n
 meanwhile. So this file also runs as a program, which can be stopped.
 """
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from html import escape
+
+lazy from markdown_it import MarkdownIt
+lazy from pygments import highlight
+lazy from pygments.formatters.html import HtmlFormatter
+lazy from pygments.lexers import find_lexer_class, find_lexer_class_for_filename, get_all_lexers
 
 MAX_SECONDS = 10.0
 """How long one file may take."""
@@ -36,8 +39,6 @@ def markdown_html(text: str) -> str:
     >>> markdown_html("*a* <script>")
     '<p><em>a</em> &lt;script&gt;</p>\\n'
     """
-    from markdown_it import MarkdownIt  # optional, and only the child process needs it
-
     options = {"html": False, "highlight": lambda code, name, _: code_html(code, language=name)}
     parser = MarkdownIt("commonmark", options).enable(["table", "strikethrough"])
     tokens = parser.parse(text)
@@ -53,11 +54,6 @@ def code_html(text: str, *, name: str = "", language: str = "") -> str:
     >>> code_html("1 < 2", name="notes")
     '1 &lt; 2'
     """
-    # Pygments is optional, and only the child process needs it.
-    from pygments import highlight
-    from pygments.formatters.html import HtmlFormatter
-    from pygments.lexers import find_lexer_class, find_lexer_class_for_filename, get_all_lexers
-
     if name:
         lexer = find_lexer_class_for_filename(name)
     else:  # Pygments 3 has renamed its lookup by alias, but programs that use rich still get 2.

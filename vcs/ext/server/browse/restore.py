@@ -1,7 +1,5 @@
 """Find the files that are gone, and commit an old version of a file or folder."""
 
-from __future__ import annotations
-
 import sys
 
 from pyvcs.errors import NothingToCommit, Refused, Usage

@@ -1,7 +1,5 @@
 """The routes that show a repository. page/openapi.json describes them."""
 
-from __future__ import annotations
-
 import re
 
 from starlette.requests import Request

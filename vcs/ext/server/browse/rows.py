@@ -1,7 +1,5 @@
 """A conflict between rows of a table: its columns and cells, and a row that you have typed."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pyvcs.conflicts.describe import ConflictDetails

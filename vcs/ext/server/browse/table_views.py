@@ -1,7 +1,5 @@
 """Show a CSV or TSV file, or its changes, as a table. page/table.js draws the result."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 

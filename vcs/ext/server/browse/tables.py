@@ -1,7 +1,5 @@
 """Read CSV and TSV files as tables. Where a function returns None, the page shows the text."""
 
-from __future__ import annotations
-
 from codecs import BOM_UTF8
 from collections import Counter
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Check a value or lines that someone has typed to resolve a conflict, and fit them to the file."""
 
-from __future__ import annotations
-
 from codecs import BOM_UTF8
 
 from pyvcs.conflicts.moved_records import file_following_moves

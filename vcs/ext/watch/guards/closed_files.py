@@ -4,8 +4,6 @@ Most private files begin with the usual mode, and the watcher is faster than you
 would list them afterwards, so the watcher makes an empty one; see history/private_paths.py.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Commit conflicts for the versions that stale saves have overwritten."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from pyvcs.conflicts.open_conflicts import conflicts_without_pointers

@@ -4,8 +4,6 @@ A change has settled when two polls in a row have found it the same (debounce). 
 judge that very state, so no later one is committed in its place.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from pyvcs.replica import Replica

@@ -8,8 +8,6 @@ Not handled. A read by any other program, even a backup, counts. So does a save 
              have pinned the file.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 import threading
@@ -30,6 +28,7 @@ from pyvcs.worktree.changes import oid_of_file
 from pyvcs.worktree.own_files import without_locks
 from pyvcs.worktree.unread import is_unread
 from pyvcs.worktree.worktree import Worktree
+lazy from pyvcs.ext.watch.guards.overwritten_versions import commit_conflicts
 
 _OTHER_DESCRIPTORS = 800
 
@@ -91,9 +90,6 @@ class UnreadArrivals:
         lost = {path: each for path, each in stale.items() if each.version not in kept}
         if not lost:
             return None
-        # It loads the merge engine, which most runs of a watcher don't need.
-        from pyvcs.ext.watch.guards.overwritten_versions import commit_conflicts
-
         return commit_conflicts(replica, save, lost)
 
     def _is_unread(self, path: bytes, version: str) -> bool:

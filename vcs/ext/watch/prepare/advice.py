@@ -1,7 +1,5 @@
 """What a watcher advises when it starts. Nothing here changes anything."""
 
-from __future__ import annotations
-
 import os
 
 from pyvcs.errors import (

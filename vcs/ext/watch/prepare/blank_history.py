@@ -4,8 +4,6 @@ An empty folder gets such a *blank* history if it can't reach the others at firs
 in an address. It is as good as none, so it may join another history like a new folder.
 """
 
-from __future__ import annotations
-
 from pyvcs.ext.watch.machines import is_machine, lists_one_of_ours
 from pyvcs.merge.file_format import RULES_PATH
 from pyvcs.objects.oid import Oid

@@ -1,7 +1,5 @@
 """Refuse to combine two folders that aren't copies of each other, unless a person agrees."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress

@@ -4,8 +4,6 @@ A new account has the `.bashrc` of its distribution. In a conflict with yours, i
 that all machines show, and their shells would run it until somebody resolves the conflict.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from pyvcs.errors import NotARepository, Refused

@@ -1,7 +1,5 @@
 """Reach a remote or a machine for the first time, and take its history if we have none."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 from itertools import count

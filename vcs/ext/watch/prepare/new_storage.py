@@ -1,7 +1,5 @@
 """Create the folder or bucket to sync through, unless its address looks like a typo."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from shlex import quote

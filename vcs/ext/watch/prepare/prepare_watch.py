@@ -4,8 +4,6 @@ That may be the repository, a remote, an author name, a list of temporary files 
 rules for notes. A folder that only pulls needs just the repository and the remote.
 """
 
-from __future__ import annotations
-
 import getpass
 import os
 import platform

@@ -1,7 +1,5 @@
 """Refuse to watch a repository further up, a whole home folder, or what another program syncs."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -4,8 +4,6 @@ One call of `exchange` is one round trip, over a pipe or over HTTP. The transpor
 the session knows what the bytes mean, and how many are allowed.
 """
 
-from __future__ import annotations
-
 import errno
 from collections.abc import Iterable, Iterator
 from typing import Protocol

@@ -4,8 +4,6 @@ They are secrets, so the URL in the key says who gets them. It matches as in git
 in git-config(1)), but a key without a URL matches nothing.
 """
 
-from __future__ import annotations
-
 import re
 
 import httpx

@@ -1,7 +1,5 @@
 """LocalTransport: reach a replica on this disk or in memory, in our own process."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 

@@ -5,12 +5,11 @@ Idea.    The content decides where a part ends. So if a request changes a little
 Source.  Muthitacharoen et al., "A Low-bandwidth Network File System", 2001.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 
 from blake3 import blake3
+lazy from pyfastcdc import FastCDC
 
 MAX_PART_BYTES = 1_000_000
 """By default, nginx refuses a request of more than 1 MiB."""
@@ -59,7 +58,5 @@ def parse_names(text: bytes) -> list[str]:
 
 
 def _first_cut(data: bytes, average_bytes: int) -> int:
-    from pyfastcdc import FastCDC  # Most requests are short.
-
     cutter = FastCDC(average_bytes, min_size=average_bytes // 4, max_size=MAX_PART_BYTES)
     return next(iter(cutter.cut_buf(data))).length

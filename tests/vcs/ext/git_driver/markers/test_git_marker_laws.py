@@ -1,7 +1,5 @@
 """What the buttons of an editor make of the markers that the git driver writes."""
 
-from __future__ import annotations
-
 import json
 import re
 import warnings

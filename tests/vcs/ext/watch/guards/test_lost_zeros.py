@@ -1,7 +1,5 @@
 """A watcher holds back a table whose column has lost its leading zeros, but no other respelling."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

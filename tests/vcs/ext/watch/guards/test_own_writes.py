@@ -1,7 +1,5 @@
 """A watcher commits a saved edit, although each sync merges somebody's typing into that file."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """While an ignore file is not in force, a watcher commits no new file below it, and says why."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable
 from pathlib import Path

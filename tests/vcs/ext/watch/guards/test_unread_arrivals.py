@@ -1,7 +1,5 @@
 """What a stale save overwrites becomes a conflict. If it has no edit, only reads can tell."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """What a folder may bring along when it joins the history of other machines."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from pathlib import Path
 

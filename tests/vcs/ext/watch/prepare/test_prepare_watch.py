@@ -1,7 +1,5 @@
 """The set-up of `pyvcs watch`: it creates what is missing, and nothing else."""
 
-from __future__ import annotations
-
 import os
 import platform
 import re

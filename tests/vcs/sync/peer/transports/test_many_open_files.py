@@ -1,7 +1,5 @@
 """A program with many open files can sync through pipes."""
 
-from __future__ import annotations
-
 import os
 from contextlib import ExitStack
 
