@@ -10,7 +10,7 @@ Not handled. Comments, and the order of keys. A value without an id that was bot
 import re
 import sys
 from collections import Counter, defaultdict
-from collections.abc import Collection, Hashable, Iterator, Sequence
+from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
 from copy import copy
 from functools import cache, lru_cache
 from itertools import count, pairwise
@@ -343,8 +343,8 @@ class DocumentComparison:
     def _items_named(self, slot: _Slot, step: str, *, is_last: bool) -> Collection[_Slot]:
         """Return the items with an index like `3` or `#3`, or else with an id: `tea`, `id=3`."""
 
-        def with_id() -> set[_Slot]:
-            ids = ((each, self._record(each)) for each in self._members(slot) if not each.target)
+        def with_id(items: Iterable[_Slot]) -> set[_Slot]:
+            ids = ((each, self._record(each)) for each in items)
             return {
                 each
                 for each, record in ids
@@ -352,13 +352,15 @@ class DocumentComparison:
                 if fits(step, str(value)) or fits(step, f"{field}={value}")
             }
 
-        index = step.removeprefix("#")
+        index, members = step.removeprefix("#"), self._members(slot)
         if is_index(index, sys.maxsize):
             found = self._items_at(slot, int(index), is_last=is_last)
-            is_unclear = bool(self._selectors and found) and not with_id().issubset(found)
+            unmoved = (each for each in members if not each.target)
+            is_unclear = bool(self._selectors and found) and not with_id(unmoved).issubset(found)
         else:
-            named = with_id()
-            found = [each for each in self._members(slot) if each in named]
+            # An id also names an item that has left for another list, unless one here has it.
+            named = with_id(each for each in members if not each.target) or with_id(members)
+            found = [each for each in members if each in named]
             is_unclear = len(found) > 1 and not is_pattern([step])
         if is_unclear:
             raise Usage(

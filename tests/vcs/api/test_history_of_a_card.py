@@ -147,3 +147,19 @@ def test_the_history_of_the_card_itself_lists_its_moves() -> None:
     ]
     store.revert("main", change=changes[0], author=ADA)
     assert store.read_json("board.json") == IN_B
+
+
+@pytest.mark.parametrize("pointer", ["/a/cards/k", "/a/cards/id=k", "/b/cards/k", "/*/cards/k"])
+def test_the_id_of_a_card_selects_its_move_in_either_list(pointer) -> None:
+    store = saved(IN_A, IN_B)
+    [(commit, move), _] = store.history("board.json", pointer)
+    assert (commit.message, move.source, move.pointer) == ("1", "/a/cards/0", "/b/cards/0")
+    assert store.changes(pointer=pointer) == [move]
+    store.revert(commit, pointer=pointer, author=ADA)
+    assert store.read_json("board.json") == IN_A
+
+
+def test_an_index_is_not_mistaken_for_the_id_of_a_card_that_has_left() -> None:
+    store = saved(board(a=[card(5), card(0)], b=[]), board(a=[card(5, hours=4)], b=[card(0)]))
+    [change] = store.changes(pointer="/a/cards/0")
+    assert (change.pointer, change.after) == ("/a/cards/0/hours", 4)
