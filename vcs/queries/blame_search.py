@@ -262,6 +262,8 @@ class Shortcuts:
                 self._edit = position_of(each.oid)
                 return commit
             [commit] = each.tips  # All lines of history lead to a cut.
+            if each.is_selected:  # A segment that we leave at its first step is never cached.
+                return commit
         return None
 
 

@@ -199,6 +199,18 @@ def test_history_and_blame_skip_the_saves_that_the_log_has_passed(path: str, tex
     assert max(calls["_parents"], calls["_examine"], calls["look"]) <= 3
 
 
+@pytest.mark.slow
+def test_a_repeated_history_starts_no_walk_at_an_edit() -> None:
+    repository = Repository(Replica.in_memory())
+    for number in range(8):
+        name = "a.json" if number in (2, 5) else "busy.json"
+        repository.save({name: {"v": number}}, f"{number}", onto="main")
+    first = list(repository.history("a.json", "/v"))
+    with counted_calls() as calls:
+        assert list(repository.history("a.json", "/v")) == first
+    assert (len(first), calls["look"]) == (2, 0)
+
+
 def test_the_least_recently_used_entry_is_evicted() -> None:
     cache = QueryCache(max_bytes=3)
     for key in "abca":
