@@ -11,8 +11,8 @@ from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.merge.file_format import format_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import commit_differences
-from pyvcs.operations.status import count_waiting, invalid_rules_warnings
-from pyvcs.operations.steps.new_commit import warn_of_unfit_rules
+from pyvcs.operations.status import count_waiting
+from pyvcs.operations.steps.new_commit import invalid_rules_warnings, warn_of_unfit_rules
 from pyvcs.paths.path_text import path_text, some_paths
 from pyvcs.queries.branches import branches_at, head
 from pyvcs.queries.commit_files import read_commit

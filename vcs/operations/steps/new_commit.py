@@ -22,7 +22,7 @@ from pyvcs.state.config import SIGN_KEY, is_on
 from pyvcs.state.machine import recorded_machine
 from pyvcs.worktree.changes import store_file
 from pyvcs.worktree.worktree import Worktree, WorktreeEntry
-lazy from pyvcs.merge.rules.rules_file import MAX_RULES_BYTES, read_rules
+lazy from pyvcs.merge.rules.rules_file import MAX_RULES_BYTES, read_rules, rules_in_effect
 lazy from pyvcs.operations.steps import signing
 lazy from pyvcs.operations.steps.unfit_rules import unfit_rules_warnings
 
@@ -249,6 +249,22 @@ def warn_of_unfit_rules(replica: Replica, oid: Oid, changed: Iterable[bytes] | N
         return
     for warning in unfit_rules_warnings(store, commit, changed):
         replica.warn(f".pyvcs.toml: {warning}")
+
+
+def invalid_rules_warnings(replica: Replica) -> list[str]:
+    """Return a warning if the merge rules in the working tree's `.pyvcs.toml` are invalid.
+
+    Unknown keys get one, too. Raises Refused if there is no working tree.
+    """
+    worktree = replica.worktree
+    entry = worktree.look(RULES_PATH)
+    if entry is None:
+        return []
+    if not entry.mode.is_file:
+        return [".pyvcs.toml is ignored: it is not a file"]
+    if entry.stat.size > MAX_RULES_BYTES:
+        return [f".pyvcs.toml is invalid: it has more than {MAX_RULES_BYTES:,} bytes"]
+    return rules_in_effect(worktree.read(RULES_PATH) or b"").warnings()
 
 
 def nothing_to_commit() -> NothingToCommit:
