@@ -46,6 +46,7 @@ def test_a_side_keeps_the_undisputed_cells(
 def test_resolve_names_the_dropped_cells_and_its_hint_keeps_them(
     tmp_path: Path, command: str
 ) -> None:
+    """Law: If you take a side of a row, and that drops an undisputed cell, you are told which."""
     ada = in_conflict(tmp_path, command, ours=DOUBTFUL)
     message = ada.run("resolve", "a b.csv", "--theirs").err
     assert listed(message) == ["BO area: 1098 -> 1099"]

@@ -297,6 +297,9 @@ def test_no_key_is_offered_that_would_settle_nothing(
 @rows_and_records
 @pytest.mark.parametrize("side", ["ours", "theirs"])
 def test_what_you_decided_by_hand_stays(tmp_path: Path, file: Format, side: str) -> None:
+    """Law: `resolve --identity` keeps your edits, later commits and the sides of other people, or
+    else it refuses.
+    """
     way = Merge(tmp_path, file.name, file.text())
     way.meet(ours=file.text(price0=2, price2=4), theirs=file.text(shelf0=8, shelf2=9))
     block = r"(?s)<{7}.*?\n(?P<ours>.*?)(\|{7}.*?)?'?={7}[^\n]*\n(?P<theirs>.*?)>{7}.*?\n"

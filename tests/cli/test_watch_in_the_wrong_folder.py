@@ -34,6 +34,9 @@ def watch(terminal: Terminal, *arguments: str, folder: str = "") -> Done:
 def test_the_home_folder_and_its_parents_need_an_ignore_file(
     home: Terminal, tmp_path: Path, folder: str, *, has_repository: bool
 ) -> None:
+    """Law: `watch` doesn't begin to commit your home folder, or one above it, until that folder has
+    a `.pyvcsignore` with a rule.
+    """
     stick = tmp_path / "stick"
     if has_repository:
         home.run("init", folder or ".")

@@ -326,6 +326,9 @@ def template(tmp_path_factory: pytest.TempPathFactory) -> Path:
 def test_each_way_has_each_guard(
     template: Path, tmp_path: Path, way: str, guard: Callable[[Story], bool]
 ) -> None:
+    """Law: No way of committing includes conflict markers, a resolution that has made its document
+    invalid, or a temporary file of pyvcs.
+    """
     ann = Terminal(shutil.copytree(template, tmp_path / "all") / "ann")
     if guard is ignored_outside_after_pull:
         ann = pulled_from(ann)

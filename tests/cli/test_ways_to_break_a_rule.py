@@ -164,6 +164,9 @@ def ann(template: Path, tmp_path: Path) -> Terminal:
 @pytest.mark.parametrize("way", WAYS)
 @pytest.mark.parametrize("is_new", [True, False])
 def test_only_a_new_violation_is_refused_or_named(ann: Terminal, way: str, *, is_new: bool) -> None:
+    """Law: No commit or save newly breaks `unique` or `refers-to`, except with `--no-verify`, by a
+    watcher, or in a live document.
+    """
     ann.commit("fewer teams", {"teams.csv": "id\nred\ngrey\n" if is_new else "id\nred\nblue\n"})
     told = WAYS[way](ann)
     assert ("'blue'" in told) == is_new, told

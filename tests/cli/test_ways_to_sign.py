@@ -120,6 +120,10 @@ def own_commits(ada: Terminal) -> set[str]:
 
 @pytest.mark.parametrize("way", WAYS.values(), ids=WAYS)
 def test_a_way_commits_only_with_a_signature_that_git_verifies(tmp_path: Path, way: Way) -> None:
+    """Law: With `commit.gpgSign`, each commit of yours is signed or not made, and so is the merge
+    that a git host gets. Stashes, other automatic merges, the common parent of reverts, the edits
+    of a server's clients and the copies that `filter` makes have no signature.
+    """
     team = Team(tmp_path)
     ada = with_two_heads(team)
     ada.environ["PYVCS_SEQUENCE_EDITOR"] = "sed -i.old 2s/pick/fixup/"

@@ -182,6 +182,9 @@ def forgery_below_a_signed_edit_of_a_page(site: Site) -> None:
     ],
 )
 def test_no_forgery_reaches_the_server(site: Site, forge: Callable[[Site], None]) -> None:
+    """Law: The script for signed deploys only moves a server forward, and only if every new commit
+    has a good signature.
+    """
     forge(site)
     site.refuses("has no good signature")
 

@@ -75,6 +75,9 @@ def expected(name: str, side: str) -> Any:
 @pytest.mark.parametrize("side", SIDES)
 @pytest.mark.parametrize("name", BOARDS)
 def test_each_way_gives_the_board_of_that_side(tmp_path: Path, name: str, side: str) -> None:
+    """Law: If the sides have a card with an id in different lists, that is one conflict. The file
+    has the card once, whichever way you take a side.
+    """
     ada = stopped(tmp_path, name)
     author = "Ada" if side == "ours" else "Ben"
     for options in ([f"--{side}"], ["--side", author], ["--tool", f"cp ${side.upper()} $MERGED"]):

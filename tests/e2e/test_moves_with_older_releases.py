@@ -50,6 +50,9 @@ def read(person: Terminal) -> Any:
 def test_a_stored_pair_takes_one_side_for_both(
     rc7: Path, tmp_path: Path, version: str, name: str
 ) -> None:
+    """Law: Different sides in the two conflicts that an older release has stored for a moved card
+    are refused, unless you insist.
+    """
     release = rc7 if version == "1.0.0rc7" else unpack_release(version, tmp_path / "release")
     ada, ben = diverged(tmp_path, BOARDS[name])
     ben = with_release(ben, release)

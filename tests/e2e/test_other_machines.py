@@ -92,6 +92,7 @@ def hold_and_release(holder: Machine, listener: Machine) -> None:
 
 @pytest.mark.needs("ssh", "ssh-keygen")
 def test_a_desktop_and_a_laptop_that_nobody_can_call(tmp_path, stack):
+    """Law: A watcher learns that another machine holds files back, but not their names."""
     desktop, laptop = Machine(tmp_path / "desktop", stack), Machine(tmp_path / "laptop", stack)
     (folder := tmp_path / "sshd").mkdir()
     (port,) = stack.enter_context(reserved_ports(1))

@@ -53,6 +53,9 @@ def is_same(original: Path, copy: Path) -> bool:
 @pytest.mark.slow
 @pytest.mark.skipif(not (ROOT / ".gitignore").exists(), reason="would include .venv and build")
 def test_a_clone_of_our_own_source_has_what_git_stores(tmp_path: Path) -> None:
+    """Law: `commit -A` and the library store everything that isn't ignored, or nothing. `pyvcs help
+    ignore` lists the exceptions.
+    """
     check_round_trip(ROOT, tmp_path)
 
 

@@ -191,6 +191,7 @@ WAYS = [
 def test_every_way_gives_the_same_table(
     way: Callable[[Path, Case], str | None], name: str, tmp_path: Path
 ) -> None:
+    """Law: The commands, the library and the git driver all merge a table into the same result."""
     assert way(tmp_path, CASES[name]) == CASES[name].expected
 
 

@@ -222,6 +222,9 @@ def test_a_merge_names_the_file_and_the_place(tmp_path: Path) -> None:
 @pytest.mark.parametrize("kind", KINDS)
 @pytest.mark.parametrize("way", WAYS)
 def test_each_way_says_each_kind(tmp_path: Path, way: str, kind: AssumptionKind) -> None:
+    """Law: If a merge assumes something that you should check, a command that merges prints a note,
+    unless you pass `-q`.
+    """
     case = KINDS[kind]
     done = WAYS[way](Team.at_work(tmp_path, case))
     assert done.code == 0
@@ -458,6 +461,7 @@ JSON_COMMANDS = {
 @pytest.mark.parametrize("way", JSON_COMMANDS)
 @pytest.mark.slow
 def test_programs_also_get_the_common_kinds(tmp_path: Path, way: str) -> None:
+    """Law: Programs get all assumptions of a merge, even the very common ones."""
     team = Team.at_work(tmp_path, WALL, {"bills.csv": KINDS["order-of-new-rows"]})
     printed: Any = json.loads(team.type(f"{JSON_COMMANDS[way]} --json").out)
     result = printed[0] if isinstance(printed, list) else printed

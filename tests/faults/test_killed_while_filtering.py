@@ -23,6 +23,9 @@ pytestmark = pytest.mark.skipif(not hasattr(os, "fork"), reason="the worker need
 @pytest.mark.slow
 @pytest.mark.parametrize(("error", "step"), [(0, 5), (errno.ENOSPC, 7)])
 def test_the_same_command_finishes_the_job(tmp_path: Path, error: int, step: int) -> None:
+    """Law: After a crash or a full disk during a filter, you have the old history or the new one,
+    and the same command finishes the job.
+    """
     ann, ben, _ = leaking_team(tmp_path / "team", "--folder")
     ben.commit("only in the folder", {"large": os.urandom(100_000)})
     ben.run("sync")

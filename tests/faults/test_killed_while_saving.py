@@ -111,6 +111,9 @@ def payments_in(store: Repository, version: Commit) -> list[str]:
 def test_each_confirmed_save_counts_once_and_each_listed_version_was_the_tip(
     tmp_path: Path,
 ) -> None:
+    """Law: If a program repeats a save with the same `request` on a replica that its first attempt
+    has reached, the save has no further effect, even after a crash. Different requests all count.
+    """
     store, owner = Repository.init(tmp_path / "store", bare=True), Identity("Ada", "")
     store.set_rules(PATH, {"/paid": "counter"}, author=owner)
     first = store.save({PATH: {"paid": 0, "payments": []}}, "new order", author=owner).merged

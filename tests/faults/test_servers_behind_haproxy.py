@@ -194,6 +194,10 @@ def moved(ring: dict[str, int]) -> set[str]:
 def test_others_take_over_from_a_killed_or_frozen_server_and_each_edit_counts_once(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    """Law: If servers share a bucket, no confirmed edit is lost when one of them is killed or
+    frozen. An edit that a client repeats on another server counts once. Servers that sign need the
+    same Ed25519 or RSA key for that.
+    """
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     prefix = new_prefix()
     tokens = {name: create_repository(prefix, name) for name in HOME}

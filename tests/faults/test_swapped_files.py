@@ -22,6 +22,9 @@ ALL = [(kind, command) for kind, commands in COMMANDS_BY_KIND.items() for comman
 @pytest.mark.slow
 @pytest.mark.parametrize(("kind", "command"), ALL)
 def test_nothing_outside_changes_leaks_or_hangs(tmp_path: Path, kind: str, command: str) -> None:
+    """Law: A sync follows no symlink inside a remote at a path, and uses neither its settings nor
+    its working tree. The exceptions, which docs/internals/inputs.md lists, need `safe.directory`.
+    """
     done = subprocess.run(
         [sys.executable, "-m", "support.replication.swapped_files", kind, command],
         cwd=tmp_path,

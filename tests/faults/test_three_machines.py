@@ -208,6 +208,9 @@ DISTURBANCES = (kill, press_ctrl_c, kill_servers, sync_by_hand)
 
 
 def test_nothing_committed_is_lost_and_all_end_with_one_id(machines: list[Machine]) -> None:
+    """Law: A watcher loses no commit if its syncs overlap with each other or with your commands, or
+    if it is stopped during a sync.
+    """
     _make_a_conflict(machines)
     committed: set[str] = set()
     for turn in range(len(WORK) * len(DISTURBANCES)):  # Each work meets each disturbance.

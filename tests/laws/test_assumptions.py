@@ -21,6 +21,9 @@ RANDOMS = st.randoms(use_true_random=True)
 @pytest.mark.parametrize("name", sweep(FORMATS, quick=1))
 @given(random=RANDOMS)
 def test_if_the_default_asks_or_assumes_something_strict_asks(name: str, random: Random) -> None:
+    """Law: Under `strict`, every conflict and every assumption of the default merge is a conflict.
+    If `strict` merges cleanly, the default gives the same bytes.
+    """
     case = FORMATS[name](random)
     default, strict = case.merge(), case.merge(strict=True)
     assert not strict.assumed, case
@@ -31,6 +34,9 @@ def test_if_the_default_asks_or_assumes_something_strict_asks(name: str, random:
 @pytest.mark.parametrize("name", sweep(DOCUMENTS | TEXTS, quick=1))
 @given(random=RANDOMS)
 def test_if_strict_asks_the_default_asks_or_assumes_something(name: str, random: Random) -> None:
+    """Law: In a valid document or a text, `strict` reports a conflict only where the default
+    reports one or assumes something. In a table, it can report more.
+    """
     case = FORMATS[name](random)
     default = case.merge()
     assert default.conflicts or default.assumed or case.merge(strict=True).is_clean, case
@@ -50,6 +56,7 @@ def test_an_ordered_table_asks_wherever_the_default_does(name: str, random: Rand
 @pytest.mark.parametrize("name", sweep(DOCUMENTS | TABLES, quick=1))
 @given(random=RANDOMS)
 def test_recording_an_assumption_changes_no_result(name: str, random: Random) -> None:
+    """Law: Recording an assumption changes no result."""
     case = FORMATS[name](random)
     recorded = case.merge()
     with (

@@ -105,6 +105,9 @@ def test_all_answers_to_one_merge_keep_each_old_card_once(shape: str, rules: Any
 @pytest.mark.slow
 @pytest.mark.parametrize("shape", ["board", "outline"])
 def test_all_answers_keep_each_old_card_once_if_only_lines_can_merge(shape: str) -> None:
+    """Law: A file that has to merge by lines keeps a card with an id once. Its conflict may cover
+    all changed lines, and a side may be refused.
+    """
     for seed in seed_range(12):
         people = People(shape, seed)
         values = people.base, *(people.changed(people.base, person) for person in ("Ann", "Bob"))
@@ -125,6 +128,7 @@ def test_all_answers_keep_each_old_card_once_if_only_lines_can_merge(shape: str)
 
 @pytest.mark.parametrize("top", [b"", b"size: {{ size }}: 1\n", b"town: F\xf6hr\n"])
 def test_lines_never_merge_cleanly_into_a_doubled_card(top: bytes) -> None:
+    """Law: A clean merge by lines never doubles a card with an id."""
     board = top + b"todo:\n%b- id: x\ndoing:\n- id: y\n%bdone:\n- id: z\n%b"
     a = b"- id: a\n"
     ours, theirs = board % (b"", a, b""), board % (b"", b"", b"- id: 'a'\n")
@@ -174,6 +178,8 @@ def test_answers_on_three_replicas_keep_each_card_once(shape: str, seed: int) ->
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", [0, 10])
 def test_open_conflicts_of_lines_double_no_card_that_moves_again(seed: int) -> None:
+    """Law: An open conflict of lines doesn't double a card with an id that moves again."""
+
     def file(value: Any, comment: str) -> dict[str, bytes]:
         return {"a.yaml": f"# {comment}\n{yaml.safe_dump(value, sort_keys=False)}".encode()}
 

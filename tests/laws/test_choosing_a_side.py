@@ -1,4 +1,4 @@
-"""Law 4: if you choose one side throughout, no record is dropped or doubled.
+"""If you choose one side throughout, no record is dropped or doubled.
 
 The lists are short, and have few different values, so that the edits of the sides often meet.
 """
@@ -82,6 +82,10 @@ def check_sides(shape: Shape, *boards: Board) -> None:
 @pytest.mark.parametrize("shape", SHAPES)
 @sample_sizes("merges", quick=30, slow=400)
 def test_one_side_drops_and_doubles_no_record_of_a_list(shape: str, merges: int) -> None:
+    """Law: If you choose one side in all conflicts of a list, no record that all three versions
+    have is dropped or doubled. That covers the records that pyvcs can recognize, in a file that
+    didn't have to merge by lines.
+    """
     for rng in map(Random, seed_range(merges)):
         base = [[(title, rng.randrange(3)) for title in ("tea", "pie", "jam")]]
         # An edit that both sides made is easily taken for two new records.
@@ -92,6 +96,10 @@ def test_one_side_drops_and_doubles_no_record_of_a_list(shape: str, merges: int)
 
 @sample_sizes("merges", quick=30, slow=400)
 def test_one_side_drops_and_doubles_no_card_of_a_board(merges: int) -> None:
+    """Law: A moved card without an id has a conflict at each of its positions. Choosing the same
+    side at both gives you the card once. That doesn't hold if one of the two lists is itself in
+    conflict.
+    """
     for rng in map(Random, seed_range(merges)):
         base = [[("tea", 0), ("pie", 1)], [("jam", 2)]]
         ours = edited(rng, base, ["oil", "rye", "nut"])
@@ -106,6 +114,11 @@ def test_one_side_drops_and_doubles_no_card_of_a_board(merges: int) -> None:
 )
 @sample_sizes("merges", quick=30, slow=400)
 def test_one_side_drops_and_doubles_no_row_of_a_table(row: str, name: str, merges: int) -> None:
+    """Law: If you choose one side in all conflicts of a table, no row that all three versions have
+    is dropped or doubled. That covers the rows that pyvcs can recognize, in a file that didn't have
+    to merge by lines.
+    """
+
     def table(board: Board, end: str) -> bytes:
         return (
             "\n".join(["title,size", *(row.format(*record) for record in board[0])]) + end

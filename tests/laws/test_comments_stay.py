@@ -114,6 +114,10 @@ class Editor:
 
 @pytest.mark.parametrize("name", sweep(LAYOUTS, quick=1))
 def test_each_comment_is_still_at_its_item(name: str) -> None:
+    """Law: After a clean merge of a list of distinct strings, each comment is still beside or above
+    its item. That holds for a document that has no rules, not even built-in ones, and that doesn't
+    have to merge by lines.
+    """
     layout = LAYOUTS[name]
     seen = Counter[str]()
 

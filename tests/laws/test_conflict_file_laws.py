@@ -1,4 +1,4 @@
-"""Law 4 for each form of conflict file: it holds the markers, has two sides, and outlives edits."""
+"""Each form of conflict file holds the markers, has two sides, and outlives edits."""
 
 from pathlib import Path
 
@@ -24,6 +24,7 @@ each_form = pytest.mark.parametrize("versions", FORMS.values(), ids=FORMS)
 
 @each_form
 def test_a_merge_commits_one_side_and_knows_both(tmp_path: Path, versions: Versions) -> None:
+    """Law: A merge never commits markers into the merged file."""
     base, ours, theirs = versions
     with merged_branches(tmp_path, {"f": base}, {"f": ours}, {"f": theirs}) as replica:
         assert read_file(replica, "main", "f") in (ours, theirs)
@@ -36,6 +37,10 @@ def test_a_merge_commits_one_side_and_knows_both(tmp_path: Path, versions: Versi
 
 @each_form
 def test_no_edit_or_move_closes_a_conflict(tmp_path: Path, versions: Versions) -> None:
+    """Law: An edit closes a conflict only if pyvcs has marked it in the file, you have removed the
+    markers, and you run `commit` yourself or run `resolve` on that file. In a merge in progress,
+    your commit also decides whether a file stays that one side has deleted.
+    """
     base, ours, theirs = versions
     with merged_branches(tmp_path, {"f": base}, {"f": ours}, {"f": theirs}) as replica:
         commit(replica, {"f": base})

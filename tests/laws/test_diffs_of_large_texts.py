@@ -74,6 +74,7 @@ def assert_is_a_longest_match(runs: list[Run], a: list[str], b: list[str]) -> No
 
 @given(seeds, margins, limits)
 def test_each_diff_applies_in_both_directions(seed: int, margin: int, limit: int) -> None:
+    """Law: Each diff of lines turns the old version into the new one."""
     old, new = text_and_edited(Random(seed))
     with every_text_is_large(margin, limit):
         hunks = diff_text(old, new)

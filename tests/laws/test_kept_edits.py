@@ -32,6 +32,15 @@ def merged_with_history(drawn: DrawnMerge, *, strict: bool, is_criss_cross: bool
 def test_a_clean_merge_keeps_every_edit(
     draw: Callable[[Random], DrawnMerge], count: int, is_criss_cross: bool
 ) -> None:
+    """Law: A clean merge of a document or table keeps every value, row, item and move that either
+    side made, in the record where it was made.
+
+    The law assumes that an id or key names one thing, that a renamed thing is new, that equal rows
+    are interchangeable, and that each file has one table. It doesn't cover comments, the order of
+    keys, a declared free order, the spelling of a number, or the case of a deleted column's name.
+    An item that both sides add has one of its two positions. merge/json/lists/lost_moves.py and
+    merge/tree/merge_bases.py say what counts as a move.
+    """
     for seed in seed_range(count):
         drawn = draw(Random(seed))
         for strict in (False, True):

@@ -290,6 +290,14 @@ def test_records_merge_around_a_conflict_in_a_short_story(name: str) -> None:
 @pytest.mark.parametrize("name", FORMATS)
 @each_team_size
 def test_each_format_keeps_each_law(name: str, law: Law, seed: int) -> None:
+    """Law: If people add, edit or delete different records, everybody gets each of these changes
+    once. An open conflict about another record hides none of them.
+
+    The law covers the lists and objects of documents, JSON Lines and tables, in whichever order the
+    replicas sync. A record without an id needs a string that no other record has. If you add such a
+    record where you delete another, that can count as an edit. You still get a conflict if the rows
+    of a table seem to depend on each other.
+    """
     law(Story(FORMATS[name], seed))
 
 

@@ -106,6 +106,9 @@ def test_mixed_members_get_a_review_whatever_else_conflicts() -> None:
 @each_layout
 @pytest.mark.parametrize("rule", [TOGETHER, WHOLE], ids=["together", "whole"])
 def test_one_side_of_a_file_has_its_own_linked_members(layout: Layout, rule: Any) -> None:
+    """Law: Taking one side in all conflicts gives you the members that belong `together` as that
+    side has them.
+    """
     edit = {"other": 1}
     for ours, theirs in mixing_edits():
         merged = merge_file(

@@ -71,6 +71,9 @@ def choices_of_sides(content: bytes) -> Iterator[bytes]:
 
 @pytest.mark.slow
 def test_any_choice_of_sides_is_valid_and_the_markers_come_out_again() -> None:
+    """Law: In a document, markers surround whole items, so any choice of sides gives a valid
+    document.
+    """
     came_out: Counter[str] = Counter()
     for path, (base, ours, theirs) in drawn_versions():
         merged = merge_versions(path, base=base, ours=ours, theirs=theirs)

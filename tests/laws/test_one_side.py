@@ -1,4 +1,4 @@
-"""Law 4: a file shows the same person's side at all of its conflicts."""
+"""Law: A file shows the same person's side at all of its conflicts."""
 
 import json
 import re

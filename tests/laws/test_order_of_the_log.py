@@ -14,6 +14,9 @@ YEAR_MS = 365 * 24 * 3600 * 1000
 
 @pytest.mark.parametrize("seed", range(4))
 def test_all_replicas_list_commits_in_one_order_with_each_above_its_parents(seed):
+    """Law: All replicas list the commits of a log in the same order, with each commit above its
+    parents, whatever their clocks said.
+    """
     random = Random(seed)
     ahead, behind = count(START_MS + 9 * YEAR_MS, 1000), count(START_MS - 20 * YEAR_MS, 1000)
     team = Team(1)

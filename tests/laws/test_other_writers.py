@@ -593,6 +593,9 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 @pytest.mark.parametrize(("state", "writer", "place"), CASES)
 def test_no_edit_is_lost_or_published(folder: Path, state: str, writer: str, place: str) -> None:
+    """Law: While you merge, rebase or stage, each edit by a program, a browser or a peer ends up in
+    the files or in a conflict, or its author is refused at once.
+    """
     expected = SENT_BY_A_WATCHER.get((state, writer, place), set())
     faults: set[str] = set()
     for end, story in play(folder, state, writer, place):
@@ -622,6 +625,7 @@ def test_a_starting_watcher_commits_your_file_before_it_merges(folder: Path) -> 
 
 
 def test_no_writer_builds_on_a_commit_that_an_amend_has_dropped(folder: Path) -> None:
+    """Law: No save brings back a commit that an amend or a rebase has dropped."""
     story = Story(folder)
     story.go_to(prepared(folder, None, with_conflict=False))
     story.commit("PASSWORD_")

@@ -1,4 +1,4 @@
-"""Law 3: a commit that only you have changes no merge, even if a conflict file names it."""
+"""Law: A commit that only you have changes no merge, even if a conflict file names it."""
 
 import json
 from collections.abc import Iterator

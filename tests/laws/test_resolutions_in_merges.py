@@ -50,6 +50,7 @@ class Menu(Past):
 
 @pytest.mark.parametrize("path", TEMPLATES)
 def test_opposed_resolutions_in_merges_both_stay(path: str) -> None:
+    """Law: If two people resolve a conflict in opposite ways, a later merge offers both choices."""
     menu = Menu(path)
     assert menu.held_after_rice(menu.choose("tea"), menu.choose("soup")) == WORDS
 

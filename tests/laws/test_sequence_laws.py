@@ -1,4 +1,4 @@
-"""The laws of diff and diff3 on drawn sequences (docs/internals/guarantees.md 5)."""
+"""The laws of diff and diff3 on drawn sequences. The lines of a text merge like this."""
 
 from itertools import pairwise
 
@@ -53,6 +53,7 @@ def test_a_line_that_the_other_side_has_often_is_set_aside_amid_changes() -> Non
 
 @given(few, few)
 def test_a_change_of_one_side_is_the_result(base: list[int], side: list[int]) -> None:
+    """Law: If only one side changed a sequence, or both changed it alike, you get that version."""
     assert diff3(base=base, ours=base, theirs=side).result == tuple(side)
     assert diff3(base=base, ours=side, theirs=base).result == tuple(side)
     assert diff3(base=base, ours=side, theirs=side).result == tuple(side)
@@ -62,6 +63,7 @@ def test_a_change_of_one_side_is_the_result(base: list[int], side: list[int]) ->
 def test_swapping_the_sides_mirrors_the_merge(
     base: list[int], ours: list[int], theirs: list[int]
 ) -> None:
+    """Law: If you swap ours and theirs, only the sides of the conflicts swap."""
     merged = diff3(base=base, ours=ours, theirs=theirs)
     mirrored = diff3(base=base, ours=theirs, theirs=ours)
     assert [(c.base, c.ours, c.theirs) for c in merged.chunks] == [
@@ -75,6 +77,9 @@ def test_swapping_the_sides_mirrors_the_merge(
 def test_the_chunks_side_by_side_are_the_inputs(
     base: list[int], ours: list[int], theirs: list[int]
 ) -> None:
+    """Law: The chunks of diff3 add up to exactly the three inputs, and stable chunks alternate with
+    the others. A chunk is stable if both sides match its items with the base.
+    """
     chunks = diff3(base=base, ours=ours, theirs=theirs).chunks
     assert [x for chunk in chunks for x in chunk.base] == base
     assert [x for chunk in chunks for x in chunk.ours] == ours
@@ -130,6 +135,9 @@ def test_edits_separated_by_what_is_unique_never_conflict(
 def test_any_two_edits_separated_by_a_unique_item_never_conflict(
     first: list[int], new_first: list[int], second: list[int], new_second: list[int]
 ) -> None:
+    """Law: If each version has an item exactly once, and one side edits only before it and the
+    other only after it, you get both edits without a conflict.
+    """
     between = [100]
     merged = diff3(
         base=first + between + second,

@@ -355,6 +355,7 @@ def _faults(world: World, state: State, line: str) -> list[str]:
 @pytest.mark.posix
 @pytest.mark.parametrize("name", STATES)
 def test_no_command_gets_around_a_state(name: str, tmp_path: Path) -> None:
+    """Law: Every command respects what the states of the working tree block."""
     world, state = World(tmp_path), STATES[name]
     state.begin(world)
     start = world.files()

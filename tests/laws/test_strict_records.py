@@ -122,6 +122,7 @@ MERGES: dict[str, Merge] = {
 )
 @pytest.mark.parametrize("count", [30])
 def test_no_edit_reaches_another_record(way: str, rule: Rule, count: int) -> None:
+    """Law: With `strict`, no edit reaches another record of a list."""
     for seed in seed_range(count):
         for result in MERGES[way](drawn_versions(Random(seed)), rule):
             for account in result.get("accounts") or []:

@@ -65,6 +65,10 @@ def has_moved_lines(base: list[bytes], side: list[bytes]) -> bool:
 
 @given(untidy_tables())
 def test_a_clean_merge_by_lines_stays_as_it_is(texts: Versions[bytes]) -> None:
+    """Law: If a table without a declared key merges cleanly by lines, you get that result. The
+    exceptions are a moved row, changed columns, an equal line that both sides added or removed, and
+    new rows with the same number.
+    """
     by_lines, by_rows = merge(texts, "a.txt"), merge(texts)
     base, *sides = texts.map(lambda text: text.splitlines(keepends=True))
     ours, theirs = (
@@ -127,6 +131,9 @@ def test_lines_above_the_header_change_no_result(texts: Versions[bytes], line: b
 def test_each_row_has_the_bytes_of_a_side_and_no_new_row_is_lost(
     rows: Versions[list[bytes]],
 ) -> None:
+    """Law: In a merge by rows without a key, no new row is lost. Each row has the bytes that a side
+    wrote, except for line endings, combined cells and changed columns.
+    """
     merged = merge(rows.map(table_of))
     for text, side in (
         (insist(merged, "ours"), rows.ours),
@@ -154,7 +161,11 @@ def test_new_rows_of_a_sorted_table_merge_in_order(
 
 @given(st.data())
 def test_with_a_key_a_side_has_each_row_once_and_all_undisputed_cells(data: st.DataObject) -> None:
-    """Each side edits cells and adds a row. It saves rows and columns in any order and style."""
+    """Law: In a table that merges by its declared key, a side keeps the other side's undisputed
+    cells, unless a side has renumbered the rows.
+
+    Each side edits cells and adds a row. It saves rows and columns in any order and style.
+    """
     rules = {"": {"identity": "id"}}
     base = {(key, column): f"{key}, {column}" for key in "abc" for column in "xyz"}
 
@@ -220,7 +231,11 @@ def rows_by_id(text: bytes) -> list[dict[str, str]]:
 def test_without_a_key_only_two_edits_of_one_cell_conflict(
     ours: set[tuple[str, str]], theirs: set[tuple[str, str]], is_widened: bool, data: st.DataObject
 ) -> None:
-    """Both sides edit cells, and one sorts the rows. Ours may add a column."""
+    """Law: Edits of different cells of a row merge if the cells that each side kept identify the
+    row.
+
+    Both sides edit cells, and one sorts the rows. Ours may add a column.
+    """
     old, new = (data.draw(st.permutations([*SHEET])) for _ in range(2))
     our_order, their_order = data.draw(st.permutations([old, new]))
     new_column = {(key, "w"): f"new {key}" for key in SHEET} if is_widened else {}

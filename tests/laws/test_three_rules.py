@@ -1,4 +1,8 @@
-"""The three rules by which documents merge, and their prices (docs/internals/guarantees.md 6)."""
+"""The three rules by which documents merge, and their prices.
+
+These laws are about documents that have no rules, not even built-in ones, and that don't have to
+merge by lines. They can give a wrong result; docs/internals/decisions.md says why we chose them.
+"""
 
 import json
 import subprocess
@@ -84,6 +88,9 @@ fitting_changes = st.builds(
 @example(changes=[Changes("rename a key", "raise the memory")])
 @example(changes=[Changes("rename the host", "change the port")] * 2)
 def test_if_git_merges_a_file_correctly_so_does_pyvcs(path: str, changes: list[Changes]) -> None:
+    """Law: If git merges a document, so does pyvcs, unless git's result may be invalid, double
+    something, lose an edit, or give an edit to a record with another id.
+    """
     versions = Versions(servers(changes), servers(changes, "ours"), servers(changes, "theirs"))
     files, expected = as_files(path, versions), servers(changes, "ours", "theirs")
     by_git = merged_by_git(files)
@@ -148,6 +155,10 @@ def merged_words(item: Callable[[str], Any], lists: list[list[str]]) -> list[str
 def test_all_additions_stay_in_the_order_of_their_side(
     item: Callable[[str], Any], words: list[str], data: st.DataObject
 ) -> None:
+    """Law: If both sides only add different records or distinct strings to a list, and no two of
+    them look like one thing, the merge is clean. It has each item once, in the order of the side
+    that added it.
+    """
     lists = with_additions(words, data)
     result = merged_words(item, lists)
     assert sorted(result) == sorted(words)
@@ -182,7 +193,12 @@ def test_a_sorted_list_stays_sorted(
 @pytest.mark.parametrize("key", ["id", "name", "sku"])
 @given(data=st.data())
 def test_edits_of_different_fields_merge(key: str, data: st.DataObject) -> None:
-    """Each product keeps two unique strings, and a side changes at most one other."""
+    """Law: If the sides edit different fields of a record, you get all edits, provided that the
+    record keeps its id or name. If it has neither, it has to keep its position and most of its
+    unique strings.
+
+    Each product keeps two unique strings, and a side changes at most one other.
+    """
     base, ours, theirs, expected = [], [], [], []
     for number in range(data.draw(st.integers(1, 4))):
         old = {key: f"P{number}", "url": f"/{number}", "note": f"old {number}"}
@@ -246,6 +262,9 @@ def saved(path: str, files: dict[str, bytes], rules: Any) -> Any:
 def test_strict_and_ordered_prevent_the_wrong_merges_that_we_accept(
     path: str, rule: str, versions: Versions, wrong: Any
 ) -> None:
+    """Law: With `strict`, no edit reaches another record of a list. With `ordered`, you decide the
+    order of two additions. Unlike the laws above, this one is about documents with rules.
+    """
     files, rules = as_files(path, versions), {"": {rule: True}}
     assert yaml.safe_load(merge_file(path, **files).value) == wrong
     assert saved(path, files, rules=None) == wrong

@@ -17,6 +17,7 @@ UPGRADED = BASE.replace(b'serde = "1"', b'serde = "2"')
 
 
 def test_resolve_refuses_an_invalid_side(tmp_path: Path) -> None:
+    """Law: Taking a side never makes a valid document invalid."""
     replica = merged_branches(
         tmp_path, {"a.toml": BASE}, {"a.toml": AS_TABLE}, {"a.toml": UPGRADED}
     )

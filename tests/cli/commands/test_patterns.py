@@ -40,6 +40,7 @@ def test_a_pattern_takes_what_a_folder_would(ann: Terminal, command: str, left: 
 
 
 def test_a_pattern_confirms_no_secret(ann: Terminal) -> None:
+    """Law: A pattern never counts as naming a secret."""
     ann.write(".env", "TOKEN=invented\n")
     assert ".env" in ann.run("add", "*").err
     assert ".env" not in ann.run("ls-files").out

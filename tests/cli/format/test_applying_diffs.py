@@ -26,6 +26,9 @@ CHANGES: dict[str, dict[str, bytes | None]] = {
 @pytest.mark.skipif(not shutil.which("patch"), reason="needs patch")
 @pytest.mark.parametrize("change", CHANGES)
 def test_a_diff_applies_in_full_or_fails(tmp_path: Path, change: str) -> None:
+    """Law: A diff that shows values instead of lines makes `patch` and `git apply` fail, so they
+    never skip a file.
+    """
     git = GitHistory(tmp_path / "git")
     git.commit({**BEFORE})
     git.commit({"a.txt": b"2\n", "z.txt": b"2\n", **CHANGES[change]})

@@ -36,6 +36,10 @@ def merge(base: bytes, ours: bytes, theirs: bytes) -> Any:
 def test_a_new_job_keeps_its_hosts_if_a_dump_renumbers_the_anchors(
     gone: str, used: str, as_list: bool
 ) -> None:
+    """Law: After a clean merge of YAML, a new alias leads to the value that its writer saw, with
+    any edits of that value. That holds for a document that has no rules, not even built-in ones,
+    and that doesn't have to merge by lines.
+    """
     versions = JOBS, without(gone), JOBS | {"new": used}, without(gone) | {"new": used}
     *texts, wanted = (dumped(jobs, as_list=as_list) for jobs in versions)
     merged = merge(*texts)

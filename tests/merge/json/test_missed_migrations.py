@@ -134,6 +134,11 @@ def test_either_side_keeps_the_entry_and_the_migration(strict: bool) -> None:
     ],
 )
 def test_each_format_has_entries(name: str, start: str, entry: str, tax: str, place: str) -> None:
+    """Law: If one side gives a field to several entries of a document so that all have it, or
+    removes it so that none has it, a new entry in the old form is a conflict. A field that is empty
+    everywhere, and a live document, only get a note.
+    """
+
     def text(names: str, more: str = "") -> bytes:
         return (start + "".join(entry.format(each, more) for each in names)).encode()
 
@@ -218,6 +223,9 @@ def grid(rows: str) -> dict[str, Any]:
     ],
 )
 def test_a_new_row_has_missed_a_column(ours: str, theirs: str) -> None:
+    """Law: If one side adds or removes a column in a list of several equally long lists, a new row
+    with the old columns is a conflict.
+    """
     [text] = missed(grid(GRID), grid(ours), grid(theirs))
     assert text == (
         "one side added /rows/3 with the old columns, which have changed in the other rows;"

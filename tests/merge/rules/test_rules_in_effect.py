@@ -31,6 +31,7 @@ def has_conflicts(rules: str, ours: dict[str, str], theirs: dict[str, str]) -> b
 
 @pytest.mark.parametrize("fault", FAULTS)
 def test_neither_a_repository_nor_git_approves_a_raised_invoice(tmp_path: Path, fault: str) -> None:
+    """Law: While `.pyvcs.toml` is invalid, no file that both sides changed merges cleanly."""
     assert has_conflicts(WHOLE + fault, {"a.json": RAISED}, {"a.json": APPROVED})
     versions = [text.encode() for text in (BASE, RAISED, APPROVED)]
     rules = (WHOLE + fault).encode()

@@ -147,6 +147,7 @@ EXAMPLES = {
 
 @pytest.mark.parametrize("name", EXAMPLES)
 def test_you_are_asked_if_a_cell_is_at_risk_and_only_then(name: str) -> None:
+    """Law: If a merge of columns could lose or misplace a cell, you get a conflict."""
     base, ours, risky, harmless, merged = EXAMPLES[name]
     assert not merge(base, ours, risky).is_clean
     assert text_of(merge(base, ours, harmless).value) == merged

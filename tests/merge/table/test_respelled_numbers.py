@@ -59,6 +59,9 @@ def after_a_save(*cells: str) -> list[str]:
 def test_zeros_are_an_edit_unless_a_program_has_dropped_them_all(
     texts: list[str], rule: dict[str, Any]
 ) -> None:
+    """Law: Dropping the zeros of a cell such as `3.10` is an edit, unless a program has dropped
+    them all.
+    """
     merged = merge(*texts, rule=rule)
     assert len(merged.conflicts) == 1
     assert merged.take("ours") == as_file(texts[1])

@@ -74,6 +74,9 @@ def test_cells_and_rows_merge(form: Callable[[str], str], key: str | None) -> No
 @each_key
 @each_form
 def test_saving_in_another_form_is_no_edit(form: Callable[[str], str], key: str | None) -> None:
+    """Law: If one side only changes the separator or the decimal mark, the other side's edits
+    merge.
+    """
     edited = STOCK.replace("2.50", "2.95").replace("salt", "corn")
     assert merge(STOCK, form(STOCK), edited, key=key).value == as_file(form(edited))
     assert merge(form(STOCK), STOCK, form(edited), key=key).value == as_file(edited)

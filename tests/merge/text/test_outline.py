@@ -172,6 +172,9 @@ def test_any_notes_merge_alike_whichever_side_is_ours(
 def test_a_clean_merge_by_lines_stands(
     driver: Driver, base: list[str], ours: list[str], theirs: list[str]
 ) -> None:
+    """Law: If a text without open conflicts merges cleanly by lines, the drivers `sentences` and
+    `words` give the same result.
+    """
     versions = [*base, "middle", *base], [*ours, "middle", *base], [*base, "middle", *theirs]
     notes = ["/".join(lines) + "/" for lines in versions]
     by_lines = merge_note(*notes, driver="text")
@@ -258,6 +261,9 @@ def is_ambiguous(base: list[Line], side: list[Line]) -> bool:
 def test_a_new_line_is_under_the_parents_that_its_writer_gave_it(
     driver: Driver, data: st.DataObject
 ) -> None:
+    """Law: When the drivers `sentences` and `words` resolve a conflict between lines, each new line
+    stays under its heading.
+    """
     numbers = count(100)
     base = [Line(0, "# ", "title")] + [
         line._replace(name=data.draw(st.sampled_from(["gym", line.name])))

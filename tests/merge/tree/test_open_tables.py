@@ -72,6 +72,9 @@ def tea_or_soup(past: Tables) -> Oid:
 
 @with_and_without_key
 def test_the_other_rows_go_on_merging(rules: str) -> None:
+    """Law: In a table that merges by rows, a conflict is one row, or one question about the columns
+    or the order. While it is open, the other rows go on merging.
+    """
     past = Tables(rules)
     start = tea_or_soup(past)
     ann, bob = past.edit("d,pie c,tea b,jam a,egg", start), past.edit("b,ham c,tea e,bun", start)

@@ -358,6 +358,9 @@ def as_yaml(records):
 @pytest.mark.parametrize("seed", sweep(range(200), quick=20))
 @pytest.mark.parametrize("has_key", [True, False])
 def test_a_random_restore_is_right_or_refused_for_lack_of_a_key(seed, has_key) -> None:
+    """Law: A restore with `--pointer` changes no byte outside the selected values, except at the
+    other end of a move. If it would have to guess a record, it changes nothing.
+    """
     rng = Random(seed)
 
     def record(number):

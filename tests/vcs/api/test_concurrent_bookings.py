@@ -44,6 +44,7 @@ for number in range(int(count)):
 def test_exactly_one_of_twenty_bookings_succeeds(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, place: str
 ) -> None:
+    """Law: In one repository, concurrent saves can't break `unique` or `refers-to`, either."""
     monkeypatch.setenv("XDG_CACHE_HOME", os.fspath(tmp_path / "caches"))
     address = moto_bucket().address() if place == "bucket" else os.fspath(tmp_path / "hotel")
     with Repository.init(address, bare=True) as store:

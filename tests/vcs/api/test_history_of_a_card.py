@@ -112,6 +112,9 @@ IN_A, IN_B = board(a=[card()], b=[]), board(a=[], b=[card()])
 )
 @pytest.mark.parametrize("step", ["0", "k"])
 def test_a_field_keeps_its_writer(versions, cards, expected, step) -> None:
+    """Law: Under the rule `moves`, a field keeps its history and its author when its card moves to
+    another list.
+    """
     store = saved(*versions)
     assert edits(store, f"{cards}/{step}/hours") == expected
     assert store.blame("board.json")[f"{cards}/0/hours"].message == expected[0][0]

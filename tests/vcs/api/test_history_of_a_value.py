@@ -240,6 +240,7 @@ def test_a_text_has_no_values(store) -> None:
 @pytest.mark.parametrize("path", ["a.json", "a.csv"])
 @pytest.mark.parametrize("seed", sweep(range(10), quick=1))
 def test_the_history_of_each_value_has_exactly_its_edits(store, path, seed) -> None:
+    """Law: `history` lists exactly the edits of a value, however its list or table was sorted."""
     rng = Random(seed)
     edits = {(row, column): ["c0"] for row in "abcd" for column in "xy"}  # also their values
 

@@ -138,6 +138,9 @@ def edited_list(rng, items, new, edit):
 @pytest.mark.parametrize("path", ["a.json", "a.yaml"])
 @pytest.mark.parametrize("seed", sweep(range(30), quick=2))
 def test_every_change_of_a_document_can_be_reverted_alone(store, path, seed) -> None:
+    """Law: Each change that `changes` lists for a document can be reverted alone, and so can each
+    row of a table. That changes nothing else but the values that a rule links to it.
+    """
     rng = Random(seed)
     numbers = iter(rng.sample(range(10**6), 1000))
 

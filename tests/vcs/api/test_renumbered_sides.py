@@ -46,6 +46,9 @@ def merge(path, rules=None, **changed):
     ("path", "rules"), [(None, None), ("t.json", None), ("t.csv", None), ("t.csv", BY_ID)]
 )
 def test_take_refuses_a_side_and_its_hint_keeps_both_edits(path, rules, side):
+    """Law: The library, too, refuses a side that would drop an undisputed key, row or cell, unless
+    you insist.
+    """
     for merged in (merge(path, rules), pickle.loads(pickle.dumps(merge(path, rules)))):
         with pytest.raises(Refused, match="unrelated edits") as refusal:
             merged.take(side)

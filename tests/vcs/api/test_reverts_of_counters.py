@@ -46,6 +46,9 @@ def shop() -> Shop:
     "part", [{}, {"paths": ["a.json"]}, {"paths": ["a.json"], "pointer": "/paid"}]
 )
 def test_two_replicas_that_revert_one_payment_subtract_it_once(shop: Shop, part: Any) -> None:
+    """Law: Reverts of the same change alter a counter once, even on replicas that sync
+    only later.
+    """
     shop.two.save({"a.json": {"paid": 207, "to": "Quay"}}, "tip", onto="main", author=BOB)
     shop.revert(shop.first.merged, shop.first.merged, **part)
     assert shop.synced() == 157
@@ -279,6 +282,9 @@ ITEM_AND_FILE: Any = {"pointer": ["/items/1/n", "/n"]}
 def test_reverts_of_different_parts_change_each_counter_once(
     ours: Any, theirs: Any, counts: tuple[int, int, int], *, is_merged: bool
 ) -> None:
+    """Law: Reverts of different parts of a commit alter each counter once, even on replicas that
+    sync only later.
+    """
     stock = Stock(is_merged=is_merged)
     stock.one.revert(stock.sale, author=ADA, **ours)
     stock.two.revert(stock.sale, author=BOB, **theirs)
@@ -372,6 +378,9 @@ def test_a_commit_with_very_many_changes_is_not_split(
 def test_some_counters_are_reverted_alone_only_up_to_the_limit(
     monkeypatch: pytest.MonkeyPatch, limit: int, part: Any, *, is_merged: bool
 ) -> None:
+    """Law: If a commit changed more than 50 values in files with counters, its counters can only be
+    reverted together.
+    """
     monkeypatch.setattr("pyvcs.operations.rewrite.common_revert.MAX_CHANGES", limit)
     stock = Stock(is_merged=is_merged)
     stock.one.revert(stock.sale, author=ADA)

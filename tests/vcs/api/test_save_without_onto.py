@@ -22,6 +22,7 @@ def store() -> Repository:
 def test_no_file_is_replaced_or_deleted_whoever_wrote_it(
     store: Repository, author: Identity, path: str, new: bytes | None
 ) -> None:
+    """Law: A save without `onto` never replaces or deletes a file."""
     before = store.lookup()
     with pytest.raises(Refused, match=f"'{path}' exists"):
         store.save({"new.txt": b"new\n", path: new}, "blind", author=author)

@@ -83,6 +83,9 @@ def assert_a_save_adds_no_diary(machines: Machines) -> None:
 def test_a_copy_to_the_address_gets_nothing_old_whichever_file_arrives_last(
     machines: Machines, late: str
 ) -> None:
+    """Law: If you delete a repository in a bucket, a later save uploads nothing of it to the next
+    repository at its address, unless that one has a damaged file.
+    """
     machines.open("server")
     machines.storage.delete(machines.stored())
     files = files_of_another_repository()

@@ -118,6 +118,9 @@ def test_a_read_and_a_save_list_once_each(
 def test_waiting_reads_share_a_listing_but_not_one_that_began_before_them(
     client: httpx.Client, writer: Repository, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    """Law: If servers share a bucket and show the same branch, a read of a document sees every save
+    that any of them had confirmed before the read arrived.
+    """
     listings = Requests(monkeypatch, "list", "segments")
     joined, join = [], SharedPulls.join
 

@@ -123,6 +123,9 @@ def test_an_overlapping_edit_of_one_value_raises_and_can_be_answered(hall: Hall)
 
 
 def test_machines_that_race_book_no_more_seats_than_there_are(hall: Hall) -> None:
+    """Law: In a bucket with conditional writes, reverts and saves with `check` or
+    `on_conflict="raise"` take turns. Each sees those that succeeded before it, on any machine.
+    """
     stores = [hall.one, hall.two, hall.open("three")]
     start = Barrier(len(stores), timeout=120)
 

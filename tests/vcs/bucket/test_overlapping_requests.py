@@ -93,6 +93,9 @@ def test_different_requests_that_overlap_both_count(shop: Shop) -> None:
 
 
 def test_machines_that_race_for_each_request_count_it_once(shop: Shop) -> None:
+    """Law: In a bucket with conditional writes, a save with a `request` counts once, even if its
+    attempts overlap on different machines.
+    """
     stores = [shop.one, shop.two, shop.open("three")]
     start = Barrier(len(stores), timeout=60)
 

@@ -108,6 +108,9 @@ def one_by_one(folder, versions, sides, *, order=(0, 1), force=False):
 @pytest.mark.parametrize("merge", [as_values, as_files])
 @pytest.mark.parametrize("name", MOVED)
 def test_a_function_must_return_one_side_for_both(name, merge):
+    """Law: A moved card without an id has two conflicts. Different sides in them are refused,
+    unless you insist.
+    """
     for sides in SIDES:
         if sides in SAME_SIDES:
             assert in_one_call(merge, MOVED[name], sides) == merge(MOVED[name]).take(sides[0])
@@ -188,6 +191,9 @@ def test_the_choices_of_a_save_must_agree(tmp_path):
     ids=" ".join,
 )
 def test_two_commands_must_agree(tmp_path, commands, first, second):
+    """Law: Different sides in the two conflicts of a card are also refused if you choose them in
+    two commands.
+    """
     base, ours, theirs = MOVED["moved and edited"]
     ben, ada = Terminal.init(tmp_path / "ben"), Terminal(tmp_path / "ada")
     ben.environ["PYVCS_AUTHOR_NAME"] = "Ben"

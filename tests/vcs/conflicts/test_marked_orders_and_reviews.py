@@ -320,6 +320,9 @@ def test_the_markers_are_never_committed_and_abort_removes_them(tmp_path: Path, 
 def test_an_edit_between_the_markers_is_not_dropped(
     tmp_path: Path, kind: str, old: str, new: str
 ) -> None:
+    """Law: When pyvcs removes its markers from a file, it keeps what you have typed, or else it
+    refuses.
+    """
     terminal = stopped(tmp_path, *WRITTEN[kind])
     edit(terminal, old, new)
     files = files_in(tmp_path)

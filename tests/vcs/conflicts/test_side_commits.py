@@ -72,6 +72,9 @@ def test_a_forged_conflict_gains_nothing_by_being_uncommitted(
 
 @shared_or_private
 def test_a_listing_tells_nothing_of_a_private_commit(tmp_path: Path, is_shared: bool) -> None:
+    """Law: A conflict file that you receive can't reveal anything from a commit of your private
+    branch.
+    """
     with_forged_conflicts(tmp_path, is_shared=is_shared)
     with Replica.open(tmp_path) as replica:
         [document] = describe_conflicts(replica, conflicts_in_commit(replica), "main")

@@ -41,6 +41,9 @@ def in_conflict(texts, rules=LIVE):
     ids=["two", "deleted", "three", "disputed by others", "no dispute", "whole", "not live"],
 )
 def test_a_side_gives_you_the_text_that_it_shows(texts, rules, expected):
+    """Law: If people dispute some words of a live JSON string, the side that you take also has the
+    words that nobody disputes.
+    """
     for index, text in enumerate(sorted(expected)):
         repository = in_conflict(texts, rules)
         [conflict] = repository.conflicts()

@@ -214,6 +214,10 @@ IN_GIT = pytest.param(in_git, id="git", marks=[SLOW, pytest.mark.git, pytest.mar
 @pytest.mark.parametrize("way", [*WAYS, IN_GIT])
 @pytest.mark.parametrize("name", COSTLY)
 def test_a_side_that_drops_an_edit_is_refused(tmp_path: Path, name: str, way: Any) -> None:
+    """Law: A conflict can cover more than the sides dispute, for example if a data file had to
+    merge by lines. A side that would drop an undisputed key, row or cell is then refused unless you
+    insist, in every way of taking it.
+    """
     with pytest.raises(Refused) as refusal:
         way(tmp_path, COSTLY[name], insist=False)
     assert COSTLY[name].dropped in refusal.value.message

@@ -65,6 +65,7 @@ def test_a_download_that_breaks_off_after_a_filter_is_not_kept(team: Team) -> No
 
 @pytest.mark.slow
 def test_a_running_server_stops_returning_the_content(team: Team) -> None:
+    """Law: After a filter, no running server returns what you have removed."""
     hub = team.hub
     old = hub.run("rev-parse", "main").out.strip()
     with Server(hub.folder, "--public-read") as server, httpx.Client(base_url=server.url) as web:

@@ -33,6 +33,9 @@ def is_stopped(terminal: Terminal, line: str = "pyvcs commit -am edit") -> bool:
     "line", ["commit -am x", "commit -m x *.csv", "add . && pyvcs commit -m x"]
 )
 def test_the_hints_show_the_loss_and_confirm_it(bob: Terminal, line: str) -> None:
+    """Law: A save is stale if its text has an edit of its own, has nothing of what arrived, and has
+    all that the arrival replaced. A commit stops at a stale save.
+    """
     bob.run("pull")
     bob.write("my orders.csv", STALE)
     stopped = bob.type_line(f"pyvcs {line}")

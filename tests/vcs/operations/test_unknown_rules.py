@@ -43,6 +43,7 @@ def rules(*, top: str = "", file: str = "", place: str = "") -> bytes:
     ],
 )
 def test_only_the_unknown_key_is_skipped(content: bytes, skipped: str) -> None:
+    """Law: An unknown key in `.pyvcs.toml` turns off no other rule."""
     known = read_known_rules(content)
     assert known.skipped == (skipped,)
     assert rules_for_path(known, b"a.json") == rules_for_path(read_rules(rules()), b"a.json")

@@ -203,6 +203,9 @@ def test_each_row_is_credited_to_its_last_editor_however_people_sort_and_merge(s
 
 @pytest.mark.parametrize("seed", sweep(range(20), quick=3))
 def test_each_cell_is_credited_to_its_writer_however_people_sort_and_merge(seed: int) -> None:
+    """Law: `blame` credits each cell to the commit that last changed it, however people have
+    sorted, quoted or merged the table since.
+    """
     rng, twins = Random(seed), Twins()
     tables: dict[str, dict[tuple[str, str], str]] = {}  # A cell holds the name of its writer.
 

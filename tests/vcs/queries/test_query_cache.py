@@ -112,6 +112,7 @@ def check_uncached(replica: Replica, ask: Callable[[], object]) -> None:
 @settings(max_examples=15)
 @given(st.integers(0, 2**32), st.integers(1, 3), st.sampled_from([5_000, MAX_BYTES]))
 def test_no_answer_depends_on_earlier_questions(seed: int, length: int, limit: int) -> None:
+    """Law: No log or blame depends on a cache."""
     replica, random = Replica.in_memory(), Random(seed)
     replica.query_cache = QueryCache(limit)
     oids = random_history(replica, random)

@@ -56,6 +56,9 @@ def worlds(draw: st.DrawFn) -> list[Ref]:
 
 @given(worlds())
 def test_joining_is_idempotent_commutative_and_associative(refs: list[Ref]) -> None:
+    """Law: A sync only adds commits to a replica's store. Joining the states of a ref gives the
+    same result in any order, and however often you repeat it.
+    """
     a, b, c = refs
     assert a.join(a) == a
     assert a.join(b) == b.join(a)

@@ -35,6 +35,7 @@ def team(tmp_path: Path) -> Team:
     "kind", ["ed25519", *(pytest.param(kind, marks=pytest.mark.slow) for kind in ("ecdsa", "rsa"))]
 )
 def test_git_and_pyvcs_verify_each_other_and_ids_survive(tmp_path: Path, kind: str) -> None:
+    """Law: In a repository with a git remote, git verifies each commit that pyvcs signs."""
     team = Team(tmp_path, key_kind=kind)
     team.gil_sends("gil")
     team.ada.commit("meanwhile", {"ada": "1\n"})
@@ -122,6 +123,9 @@ def test_show_says_in_one_line_who_has_signed(team: Team) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("signer", ["pyvcs", "pyvcs without a git remote", "git"])
 def test_no_changed_commit_has_a_good_signature(tmp_path: Path, signer: str) -> None:
+    """Law: `%G?` prints `G` only if an allowed key has signed the commit with these files, parents
+    and message.
+    """
     team = Team(tmp_path, "folder" if "without" in signer else "git")
     ada = team.ada
     if signer == "git":
@@ -146,6 +150,9 @@ def test_no_changed_commit_has_a_good_signature(tmp_path: Path, signer: str) -> 
 def test_reverts_that_are_signed_with_different_keys_subtract_once(
     tmp_path: Path, remote: str
 ) -> None:
+    """Law: Reverts of the same change alter a counter once, even if they are signed with different
+    keys.
+    """
     team = Team(tmp_path, remote)
     rules = 'version = 1\n[[file]]\npath = "*.json"\nplace = [{pointer = "/n", merge = "counter"}]'
     team.ada.commit("open", {".pyvcs.toml": rules, "a.json": '{"n": 10}'})

@@ -135,6 +135,9 @@ def with_photo_to_download(scene: Scene) -> Terminal:
 
 @pytest.mark.parametrize("kind", ADDRESSES)
 def test_a_remote_accepts_and_never_responds(scene: Scene) -> None:
+    """Law: A silent remote keeps a command waiting for about `sync.timeout`. `vcs/sync/timeout.py`
+    lists the exceptions.
+    """
     assert_gives_up(scene.ann, scene.link, after_bytes=0)
 
 
@@ -142,7 +145,12 @@ def test_a_remote_accepts_and_never_responds(scene: Scene) -> None:
     ("kind", "is_new"), [*((kind, False) for kind in WITH_TRANSFERS), ("ssh", True)]
 )
 def test_a_watcher_commits_and_syncs_with_others_meanwhile(scene: Scene, is_new: bool) -> None:
-    """The other remote is a git repository, because two of those have the most in common."""
+    """Law: A slow or dead remote on the network delays a watcher's commits, and its syncs with
+    other remotes, by about one round at most. Syncs only have to take turns with `--once`, with a
+    `deploy` hook, and while a new folder joins.
+
+    The other remote is a git repository, because two of those have the most in common.
+    """
     ann, backup = scene.ann, scene.ann.folder.parent / "backup.git"
     subprocess.run(["git", "init", "-q", "--bare", backup], check=True)
     ann.run("sync", f"file://{backup}")

@@ -375,6 +375,15 @@ def scene_for(tmp_path_factory: pytest.TempPathFactory) -> Scenes:
 def test_a_commit_stays_unless_the_table_says_why(
     scene_for: Scenes, guard: str, kind: str, way: str, mark: str
 ) -> None:
+    """Law: No commit reaches a remote unless a shared branch has it, or you named it for that
+    remote. vcs/sync/steps/outgoing.py lists every reason why a branch isn't sent.
+
+    Law: If you name no remote, your commits go only to origin, to the upstream of your branch, or
+    to a watched remote or peer.
+
+    Law: If you saw a forced push remove a commit from a branch, only another forced push sends it
+    back there. `remote remove` may forget such commits.
+    """
     assert has_arrived(scene_for(guard, kind), way) == (mark in WHY_IT_GOES)
 
 
@@ -451,6 +460,9 @@ def test_the_watcher_of_the_library_stops_at_pre_push_too(
 
 
 def test_a_clone_during_a_rebase_gets_what_was_sent_before(scene_for: Scenes) -> None:
+    """Law: While a rebase of a shared branch is stopped, no sync, fetch or clone transfers its
+    unsent commits. A server's pages and API still show them.
+    """
     scene = scene_for("stopped_rebase", "hub")
     secret = scene.ada.run("rev-parse", "main").out.strip()
     reader = Terminal(scene.folder / "reader")

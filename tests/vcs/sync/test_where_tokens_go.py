@@ -155,6 +155,7 @@ COMMANDS = [
 def test_a_command_sends_a_token_only_to_its_server(
     ann: Terminal, ours: Listener, stranger: Listener, source: Source, path: str
 ) -> None:
+    """Law: A token is sent only to the server that it is for."""
     source(ann, ours.url + path)
     ann.run("remote", "add", "ours", ours.url + path)
     ann.run("remote", "add", "stranger", stranger.url + path)
@@ -193,6 +194,7 @@ def test_the_library_sends_a_token_only_to_its_server(
 def test_a_redirect_gets_no_token(
     ann: Terminal, ours: Listener, stranger: Listener, source: Source, path: str
 ) -> None:
+    """Law: If a server redirects you, its token is not sent to the new address."""
     source(ann, ours.url + path)
     ours.moved_to = stranger.url
     ann.run("sync", ours.url + path, check=False)

@@ -33,6 +33,9 @@ def here(tmp_path: Path) -> Terminal:
 
 @pytest.mark.parametrize("command", COMMANDS)
 def test_a_command_refuses_until_the_file_is_closed(here: Terminal, command: str) -> None:
+    """Law: On Linux, no checkout replaces or removes a file on a local disk while a program has it
+    open for writing.
+    """
     with (here.folder / "log").open("a") as log:
         assert "a program has it open" in here.run(*command.split(), check=False).err
         assert os.path.samestat(os.fstat(log.fileno()), (here.folder / "log").stat())

@@ -38,6 +38,9 @@ def is_locked(path: Path) -> bool:
 def test_a_locked_file_is_compared_and_committed_but_stays_locked(
     tmp_path: Path, size: int, mode: str, lock: str
 ) -> None:
+    """Law: The library releases no lock that its own process has on a working file, unless another
+    thread takes it at that very moment.
+    """
     here = Terminal.init(tmp_path / "here")  # Its commands run in this process.
     here.commit("first", {"data": "1" * size})
     here.write("data", "1" * size)
@@ -59,6 +62,7 @@ def test_a_locked_file_is_compared_and_committed_but_stays_locked(
 def test_a_file_that_gets_locked_during_a_long_read_stays_locked(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    """Law: The library also keeps a lock that its process takes during a long read of the file."""
     monkeypatch.setattr(own_files, "_REUSE_FACTOR", 0)  # The read outlasts the list of open files.
     replica = new_repository(tmp_path)
     commit(replica, {"data": "1" * 3 * PIECE, "note": "milk"})

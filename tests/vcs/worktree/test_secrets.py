@@ -83,6 +83,7 @@ def test_other_files_are_no_secrets(ann: Terminal, name: str, content: str) -> N
     "line", ["commit -Am all *", "commit -m all *", "add *", "commit -Am all list keys/*"]
 )
 def test_the_star_of_a_shell_names_no_secret(ann: Terminal, line: str) -> None:
+    """Law: A shell's `*` that stands for several paths never counts as naming a secret."""
     folder = "keys/" if "keys" in line else ""
     for name in ("id_rsa", "id_rsa.pub"):
         ann.write(folder + name, "new\n")

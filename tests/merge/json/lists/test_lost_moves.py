@@ -90,6 +90,9 @@ def test_a_deletion_merges_with_a_sort_a_swap_or_another_move(
 @sample_sizes("count", quick=60, slow=1500, fuzz=3000)
 @pytest.mark.parametrize("shape", ["strings", "records"])
 def test_either_answer_keeps_all_additions_and_undisputed_deletions(shape: str, count: int) -> None:
+    """Law: A move conflicts with the deletion of its item, and with another move of it. Either
+    answer keeps every edit that wasn't disputed.
+    """
     for seed in seed_range(count):
         random = Random(seed)
         base = random.sample("abcdefghi", 8)

@@ -101,6 +101,9 @@ def test_a_path_can_be_a_file_a_folder_or_a_pattern(ann: Terminal, path: str) ->
 
 @pytest.mark.slow
 def test_no_file_of_the_repository_has_a_removed_text(tmp_path: Path) -> None:
+    """Law: After a filter, none of pyvcs's own files has what you have removed, except in the
+    folder `set-aside`.
+    """
     ann, ben, _ = leaking_team(tmp_path)
     ann.commit(f"it is {SECRET}", {"d.json": json.dumps({"key": SECRET}), "b": f"\0{SECRET}"})
     ann.run("tag", "-m", f"with {SECRET}", "v1")

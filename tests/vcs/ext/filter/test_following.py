@@ -97,6 +97,9 @@ def test_a_shared_commit_stays_shared_and_a_deleted_branch_deleted(team: Team) -
 @pytest.mark.slow
 @pytest.mark.parametrize("options", ["", "--pull", "--push", "--reset", "--no-stop-on-conflict"])
 def test_no_option_joins_the_two_forms(team: Team, options: str) -> None:
+    """Law: A filtered replica refuses to sync with an unfiltered one, whichever options you give.
+    No filter runs by itself.
+    """
     ann, ben, _ = team
     ben.run("sync", "../ann")
     run_filter(ann, "login")

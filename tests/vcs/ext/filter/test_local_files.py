@@ -51,6 +51,7 @@ def test_a_file_that_an_ignore_rule_would_let_in_again_is_moved(team: Team) -> N
 
 @pytest.mark.slow
 def test_a_dropped_file_that_only_you_have_is_set_aside(team: Team) -> None:
+    """Law: If a filter drops a file that only you have, it sets that file aside first."""
     ben = team.ben
     ben.commit("unsent", {"login": "in a commit"})
     ben.commit("unsent, too", {"login": "on the disk"})
@@ -156,6 +157,9 @@ def test_an_old_folder_that_joins_does_not_publish_a_dropped_file(team: Team) ->
     [("a.zip", b"\0%b 4711"), ("a.msgpack", b"%b\xa44711"), ("a.json", b'["%b", 4711]')],
 )
 def test_a_current_file_that_may_break_is_set_aside(tmp_path: Path, path: str, form: bytes) -> None:
+    """Law: If a filter replaces a text, it first sets aside each current file that this
+    may break.
+    """
     ann = Terminal.init(tmp_path)
     ann.commit("old", {path: form % b"old", "valid.json": '["4711"]', "plain": "4711"})
     ann.commit("main", {path: form % b"main"})
@@ -177,6 +181,9 @@ def clone_after_a_filter(team: Team) -> Terminal:
 @pytest.mark.slow
 @pytest.mark.parametrize("path", ["login", "login/below"])
 def test_a_new_clone_commits_a_filtered_path_only_if_you_name_it(team: Team, path: str) -> None:
+    """Law: A new file at a dropped path counts as a secret on every replica that has the filter,
+    unless the filter gave only a pattern for it.
+    """
     cat = clone_after_a_filter(team)
     cat.write(path, "swordfish\n")
     assert (

@@ -50,6 +50,7 @@ def new_clone(person: Terminal, address: str = "../hub") -> Terminal:
 @pytest.mark.parametrize("in_one_command", [True, False])
 @pytest.mark.slow
 def test_work_that_only_the_folder_has_stays(team: Team, in_one_command: bool) -> None:
+    """Law: `filter --replace` keeps every commit that the folder or bucket has, or it refuses."""
     ann, ben, hub = team
     ben.commit("chapter", {"two": f"chapter {SECRET}"})
     ben.run("switch", "-c", "report")

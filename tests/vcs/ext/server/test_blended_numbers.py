@@ -260,7 +260,11 @@ RUNS = [
 @pytest.mark.parametrize("is_busy", [False, True])
 @pytest.mark.parametrize("seed", seed_range(12))
 def test_any_order_of_keys_offers_just_what_each_person_typed(tmp_path, name, is_busy, seed):
-    """On a busy server, a commit of another file builds on the conflict while people still type."""
+    """Law: If people type digits after one number on one server, the text gets no number that
+    nobody wrote.
+
+    On a busy server, a commit of another file builds on the conflict while people still type.
+    """
     chance, runs = Random(seed), RUNS[seed % len(RUNS)]
     typing = Typing(tmp_path, name, salt=seed)
     turns = list(in_turns(dict(zip([ANN, BOB, CLEO], runs, strict=False)), chance, most=2))

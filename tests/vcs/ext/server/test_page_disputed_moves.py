@@ -53,6 +53,7 @@ def stored(replica: Replica) -> Any:
 def test_each_button_of_a_move_leaves_the_card_in_one_list(
     replica: Replica, visit: Visit, view: str
 ) -> None:
+    """Law: A card whose move is disputed ends up in one list, whichever button you press."""
     address, rules = VIEWS[view]
     dispute(replica, "moved apart", rules)
     person = visit()

@@ -89,6 +89,9 @@ def test_the_same_machine_and_its_ipv6_network_are_not_the_internet(
 def test_the_internet_gets_only_what_needs_no_token(
     store: Repository, token: str, client: str
 ) -> None:
+    """Law: A server accepts no token over plain HTTP from the internet, except from a named proxy
+    or from its own network.
+    """
     app, public = create_app(store), create_app(store, public_read=True)
     assert status(app, client, token=token) == status(public, client, token=token) == 403
     assert status(app, client) == status(app, client, "/") == 403  # Nobody is asked for a token.

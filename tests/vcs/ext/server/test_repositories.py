@@ -254,6 +254,9 @@ def test_the_next_owner_gets_no_cached_event(site: Site, monkeypatch: pytest.Mon
 
 
 def test_a_slow_edit_does_not_reach_the_next_repository(site: Site) -> None:
+    """Law: If another repository takes over a name while a request waits, that request neither
+    reads nor changes it. A change that is already being written is the exception.
+    """
     site.create("next", is_empty=True)
     with site.serving(), stalled(site, "PUT", "/ada/api/documents/n", NEW_DOCUMENT, JSON) as finish:
         site.replace("ada", by="next")

@@ -110,6 +110,9 @@ def test_the_table_has_all_documented_routes_and_those_of_sync(table: Table) -> 
 
 @pytest.mark.parametrize("who", ["", "bob"], ids=["no token", "a neighbour's token"])
 def test_a_stranger_gets_the_refusal_of_an_unknown_name(table: Table, who: str) -> None:
+    """Law: Under `serve --all`, a token opens only its own repository. Any other request gets the
+    response of an unknown name.
+    """
     site = table.site
     for name in ("ada", "bob"):
         assert site.ask(f"/{name}/api/documents", name).status == 200
@@ -262,6 +265,9 @@ def test_an_open_connection_gets_no_response_once_its_token_has_ended(
 def test_a_request_that_holds_back_its_body_neither_reads_nor_writes_afterwards(
     table: Table, kind: Kind
 ) -> None:
+    """Law: Once a token is revoked or expired, nothing that is saved later reaches its holder, even
+    over an open connection. It changes nothing, unless its request had completely arrived.
+    """
     site, ada = table.site, table.site.open("ada")
     before = ada.lookup()
     edit = {"id": "1", "rev": before.id, "ops": [{"op": "add", "path": "/n", "value": 1}]}

@@ -76,7 +76,11 @@ def patch(api: httpx.Client, url: str, *ops: object) -> None:
 
 @pytest.mark.parametrize("seed", sweep(seed_range(12), quick=1))
 def test_each_run_stays_in_one_piece(api: httpx.Client, seed: int) -> None:
-    """Meanwhile, requests are repeated, and somebody changes other cards and other files."""
+    """Law: If people type different words at one position on one server, each person's words stay
+    in one piece.
+
+    Meanwhile, requests are repeated, and somebody changes other cards and other files.
+    """
     chance = random.Random(seed)
     start, first = [("Go.\nEnd", " "), ("Go \nEnd", ""), ("Go.\nEnd", "\n")][seed % 3]
     name = ["a.md", "a.json", "a.rst", "a.json"][seed % 4]

@@ -70,6 +70,9 @@ def sides_of(conflict: Any) -> list[tuple[str, str]]:
 
 @pytest.mark.parametrize("seed", seed_range(36))
 def test_each_letter_is_in_the_text_or_in_a_side_by_those_people(tmp_path: Path, seed: int) -> None:
+    """Law: If people type in one line of a live document, and nobody deletes, each letter is in the
+    text or in a side of its conflict.
+    """
     replica = new_repository(tmp_path / "notes")
     random = Random(seed)
     names = ["Ann", "Bob", "Cy"][: random.choice([2, 2, 3])]

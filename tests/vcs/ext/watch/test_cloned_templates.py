@@ -42,6 +42,9 @@ def receivers_of_a_new_note(here: Terminal) -> set[str]:
 
 
 def test_later_watchers_sync_only_with_the_address_that_you_named(ann: Terminal) -> None:
+    """Law: If your first `watch` in a clone names other addresses, no later watcher and no plain
+    `sync` sends to its origin until you ask for that.
+    """
     assert "Not syncing with origin" in watch(ann, "../mine").err
     assert receivers_of_a_new_note(ann) == {"mine"}
     assert watch(ann).err == ""

@@ -188,6 +188,9 @@ def test_a_file_syncs_once_you_remove_its_rule_and_also_after_a_rename(ann: Fold
     ],
 )
 def test_no_move_publishes_an_ignored_file(ann, rule, path, move):
+    """Law: A watcher doesn't send an ignored file that was moved until you name it. Temporary names
+    and build folders don't count.
+    """
     ann.ignoring(f"{rule}\n", path)
     assert "(was ignored" in ann.then(f"{move}; echo swim > plan")
     ann.then("echo run >> plan", "true", "true")
@@ -333,6 +336,9 @@ def test_windows_has_the_birth_in_nanoseconds(monkeypatch):
     ("rule", "path"), [("pay", "pay"), ("*.private", "pay.private"), ("pay/", "pay/2026/may")]
 )
 def test_a_copy_stays_out(ann: Folder, command: str, rule: str, path: str) -> None:
+    """Law: A watcher doesn't send a copy of an ignored file until you name it. Temporary names and
+    build folders don't count.
+    """
     ann.ignoring(f"{rule}\n", path)
     assert "not committed: backup (" in ann.then(f"{command} {path} backup; echo swim > plan")
     assert ann.files == {"plan"}

@@ -301,6 +301,7 @@ def test_a_machine_that_is_called_is_not_alone(tmp_path: Path) -> None:
 
 
 def test_a_machine_that_is_off_is_reported_only_after_three_days(tmp_path: Path) -> None:
+    """Law: A machine that is off causes a notification only after three days."""
     desktop, laptop = machine(tmp_path, "desktop"), machine(tmp_path, "laptop")
     (tmp_path / "alias").symlink_to("desktop")
     once(desktop, "alias:notes", "laptop:notes")
@@ -371,6 +372,9 @@ def test_machines_that_are_set_up_at_the_same_moment_get_one_history(tmp_path: P
 def test_a_mistyped_address_gets_no_files_and_no_peers(
     tmp_path: Path, has_commits: bool, is_late: bool
 ) -> None:
+    """Law: A machine that you list for `watch` gets your files only if it shares your history, or
+    once did.
+    """
     laptop, nas = machine(tmp_path, "laptop"), machine(tmp_path, "nas")
     nas.run("init")
     if has_commits:

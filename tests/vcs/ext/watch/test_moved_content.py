@@ -49,6 +49,9 @@ def has_all_files(machine: Machine) -> bool:
     ["photos", *(pytest.param(p, marks=pytest.mark.slow) for p in ("photos/2026", "film.mp4"))],
 )
 def test_the_others_keep_the_files_until_you_run_the_hint(pair: Pair, path: str) -> None:
+    """Law: If you replace synced files by a symlink that leads out of the watched folder, the other
+    machines keep them until you name the link.
+    """
     laptop, desktop = pair
     move_and_link(laptop, path)
     laptop.write("a.md", "edited\n")

@@ -274,6 +274,7 @@ def test_a_stick_may_come_and_go(there: Terminal, tmp_path: Path) -> None:
 
 
 def test_lost_events_only_delay_a_folder_and_a_commit_by_hand(there: Terminal) -> None:
+    """Law: A lost event only delays a commit, because commits travel only by an ordinary sync."""
     here = clone(there, str(there.folder))
     deaf = "news.FolderChanges.dispatch = lambda *_: None"
     with resting(here, "--no-commit", changes=deaf) as watcher:
@@ -512,6 +513,9 @@ def test_an_ignored_log_causes_no_sync(there: Terminal) -> None:
 
 
 def test_killed_connections_are_replaced(there: Terminal) -> None:
+    """Law: News only says when to sync. Commits travel only by an ordinary sync, so a lost
+    connection only delays them.
+    """
     here = clone(there)
     with resting(here) as watcher:
         signal_logins(there, signal.SIGKILL)

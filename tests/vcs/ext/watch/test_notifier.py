@@ -45,6 +45,9 @@ def restart(ann: Terminal, *problems: str) -> None:
 def test_a_problem_must_last_a_minute_and_a_failed_hook_runs_again(
     ann: Terminal, replica: Replica
 ) -> None:
+    """Law: If a watcher's syncs fail for a minute, your `notify` hook runs once, and again when
+    that ends.
+    """
     set_hook(ann, then='test "$why" != 120')
     times = range(0, 360, 30)
     notifier = Notifier(replica, every=5, clock=iter(times).__next__)

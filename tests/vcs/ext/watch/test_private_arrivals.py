@@ -63,6 +63,9 @@ def sync(pair: Pair) -> None:
     "command", [WATCH, *(pytest.param(name, marks=pytest.mark.slow) for name in ("pull", "sync"))]
 )
 def test_private_files_and_folders_arrive_private(pair: Pair, command: str) -> None:
+    """Law: A file that other accounts can't use in a watched folder is created for its owner only
+    everywhere else, unless your umask hides every file.
+    """
     laptop, desktop = pair
     laptop.type_line(SECRETS)
     laptop.once()

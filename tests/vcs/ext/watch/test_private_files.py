@@ -61,6 +61,9 @@ def first_watch(terminal: Terminal, remote: Path) -> tuple[int, bool]:
 def test_a_closed_folder_gets_a_closed_remote_or_a_note(
     top: Path, notes: int, disk: int, remote: int, *, is_told: bool
 ) -> None:
+    """Law: The folder that pyvcs creates for a bare repository or an unencrypted remote is for its
+    owner only. That doesn't apply inside a folder with the setgid bit.
+    """
     ann = Terminal(top / "notes")
     ann.folder.chmod(notes)
     (top / "disk").mkdir()

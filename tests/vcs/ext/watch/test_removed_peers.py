@@ -48,6 +48,9 @@ def calls_retired(ann: Terminal) -> bool:
     ids=str,
 )
 def test_nobody_who_has_heard_of_its_removal_calls_a_peer(ann: Terminal, setup: list[str]) -> None:
+    """Law: A replica that has heard of `peers remove` doesn't connect to that address by itself
+    until someone adds the peer again.
+    """
     for command in setup:
         ann.run(*command.split())
     assert calls_retired(ann)

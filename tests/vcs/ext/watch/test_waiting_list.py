@@ -76,6 +76,7 @@ ACCIDENTS = [
 def test_an_entry_is_listed_until_you_add_it(
     pair: Pair, command: str, entry: str, file: str, reason: SkipReason
 ) -> None:
+    """Law: `status` shows each change that a watcher holds back, and `pyvcs add PATH` sends it."""
     laptop, _ = pair
     laptop.type_line(command)
     assert arrived(pair, file) == FILES.get(file)
@@ -106,6 +107,9 @@ PRIVATE_CHANGES = [
 def test_no_other_commit_takes_a_private_change_unless_you_name_it(
     pair: Pair, command: str, file: str, way: str
 ) -> None:
+    """Law: In a watched folder, no commit includes a pasted secret, the edit of an ignored file, or
+    a new file below a broken ignore file, unless you name it.
+    """
     laptop, _ = pair
     laptop.type_line(command)
     laptop.once()
@@ -248,6 +252,9 @@ def test_a_release_does_not_confirm_that_most_files_are_gone(pair: Pair) -> None
     ],
 )
 def test_staging_sends_no_key_that_you_have_not_released(pair: Pair, commands: str) -> None:
+    """Law: Staging a change that a watcher holds back sends nothing, unless you name it
+    to `add`.
+    """
     laptop, desktop = pair
     laptop.type_line(commands)
     for machine in (laptop, laptop, desktop):
@@ -304,6 +311,9 @@ def test_a_release_that_the_hook_refuses_delays_only_itself(pair: Pair) -> None:
 def test_a_file_that_is_emptied_after_the_poll_is_not_committed(
     pair: Pair, monkeypatch: pytest.MonkeyPatch, path: str
 ) -> None:
+    """Law: A watcher commits a file only in the state that its guards have checked, or that you
+    have added.
+    """
     laptop, _ = pair
     commit = auto_commit.commit
 

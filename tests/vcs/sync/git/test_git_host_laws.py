@@ -204,6 +204,9 @@ def resolve_all(replica: Repository) -> None:
 def test_replicas_converge_and_only_fast_forward_a_git_host(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, seed: int
 ) -> None:
+    """Law: As long as nobody forces a push, replicas that sync with git hosts and with each other
+    converge and lose no edit.
+    """
     team = Team(tmp_path, monkeypatch, hosts=1 + seed % 2)
     dice = Random(seed)
     for number in range(STEPS):
@@ -214,6 +217,9 @@ def test_replicas_converge_and_only_fast_forward_a_git_host(
 def test_a_kill_between_any_two_calls_of_git_loses_nothing(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    """Law: Replicas that sync with git hosts converge and lose no edit even if a sync is killed, as
+    long as nobody forces a push.
+    """
     team = Team(tmp_path, monkeypatch, hosts=1)
     replica = team.replicas[0]
     for point in count(1):

@@ -71,6 +71,9 @@ def ann(tmp_path: Path, gil: Colleague) -> Terminal:
 
 
 def test_a_sync_sends_only_shared_branches(ann: Terminal, gil: Colleague) -> None:
+    """Law: On a git host, a sync only fast-forwards shared branches. It sends no tag, and deletes
+    nothing.
+    """
     gil.git(
         f"update-index --add --cacheinfo 160000,{40 * '1'},lib && git commit -m lib && git push"
     )
@@ -195,6 +198,9 @@ def test_with_a_key_git_gets_nothing(ann: Terminal, gil: Colleague) -> None:
 
 
 def test_each_commit_is_checked_against_its_own_attributes(ann: Terminal, gil: Colleague) -> None:
+    """Law: A git host gets no commit of yours with a file that its `.gitattributes` would have sent
+    through a filter, such as git-crypt.
+    """
     gil.publish("vault/.gitattributes", "*.txt filter=crypt\n")
     assert "filter crypt" in ann.run("pull").err
     assert "filter crypt" not in ann.run("pull").err
@@ -227,6 +233,9 @@ def test_a_submodule_is_not_pushed_as_a_file(ann: Terminal, gil: Colleague, comm
 
 
 def test_a_name_from_the_import_is_not_pushed(ann: Terminal, gil: Colleague) -> None:
+    """Law: A push to a git host never leaves a branch with a file renamed that you didn't rename.
+    If pyvcs can't keep git's name, it refuses.
+    """
     gil.git("update-index --add --cacheinfo 100644,$(git rev-parse :README.md),readme.md")
     gil.git("commit -m twin && git push")
     ann.commit("cake", {"cake": "plum\n"})
@@ -684,6 +693,9 @@ def test_filter_refuses_beside_a_git_remote(ann: Terminal, way: str) -> None:
 def test_a_planted_filter_notice_is_an_ordinary_commit(
     ann: Terminal, gil: Colleague, parents: str, *, is_malformed: bool
 ) -> None:
+    """Law: A git commit gets the same pyvcs id on every replica, unless it belongs to a history
+    that you have filtered.
+    """
     with Replica.open(ann.folder) as replica:
         ((oid, unfiltered),) = replica.notice_guard.stored().items()
         forged = Notice(unfiltered.history, frozenset([DropPath(b"README.md")]))
@@ -773,6 +785,9 @@ def publish_filtered(folder: Path) -> tuple[Terminal, str]:
 
 
 def test_filtered_replicas_and_clones_from_git_work_together_there(tmp_path: Path) -> None:
+    """Law: A replica never learns of a filter from git, so a new clone from a git host has none of
+    a filter's guards. It can exchange work with your filtered replicas through git.
+    """
     ann, url = publish_filtered(tmp_path)
     ann.run("clone", "../hub", "../ben")
     ben, copy = ann.at(tmp_path / "ben"), ann.at(tmp_path / "copy")
@@ -787,6 +802,9 @@ def test_filtered_replicas_and_clones_from_git_work_together_there(tmp_path: Pat
 
 
 def test_a_clone_from_git_never_joins_the_filtered_history(tmp_path: Path) -> None:
+    """Law: A new clone from a git host can exchange work with your filtered replicas only through
+    git.
+    """
     ann, _ = publish_filtered(tmp_path)
     copy = ann.at(tmp_path / "copy")
     copy.run("init", "--folder", "../usb")
@@ -799,6 +817,9 @@ def test_a_clone_from_git_never_joins_the_filtered_history(tmp_path: Path) -> No
 
 
 def test_the_old_history_never_joins_the_filtered_one_in_git(tmp_path: Path) -> None:
+    """Law: No push adds the unfiltered history to a git repository that has only the
+    filtered one.
+    """
     ann, url = publish_filtered(tmp_path)
     told = ann.run("-C", "../old", "sync", url, "--allow-unrelated-histories", check=False).err
     assert "would send the old one" in told

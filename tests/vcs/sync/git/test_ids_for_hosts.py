@@ -32,6 +32,7 @@ def ann(host: GitHistory, tmp_path: Path) -> Terminal:
 
 
 def test_people_see_the_id_that_the_host_gets(host: GitHistory, ann: Terminal) -> None:
+    """Law: If origin is a git host, people see the id that a commit has there."""
     own = ann.run("rev-parse", "HEAD").out
     commands = "log", "log --oneline", "blame soup", "describe --always", "branch", "reflog", "push"
     for said in [ann.run(*command.split()).out for command in commands]:
@@ -41,6 +42,9 @@ def test_people_see_the_id_that_the_host_gets(host: GitHistory, ann: Terminal) -
 
 
 def test_scripts_get_the_same_id_everywhere(ann: Terminal) -> None:
+    """Law: Plain `rev-parse`, `%H`, `--json` and hooks always get the pyvcs id, even if origin is a
+    git host.
+    """
     own = ann.run("rev-parse", "HEAD").out.strip()
     for command in ("log --json", "log --format=%H", "merge-base HEAD HEAD"):
         assert own in ann.run(*command.split()).out

@@ -51,6 +51,13 @@ def sync_as_program(person: Terminal) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("hub_kind", ["--bare", "--folder"])
 def test_a_later_clone_knows_the_id_that_you_published(team: list[Terminal]) -> None:
+    """Law: If `pyvcs sync` makes a merge that isn't automatic, it is your commit, as after `pull`.
+    Later syncs keep it in the history.
+
+    A merge is automatic if a watcher or a program makes it, or if two pushes cross in a folder or
+    bucket. `pyvcs sync` makes an automatic merge only in a watched folder, with `sync.conflicts`
+    set to `stop` or `continue`, or if you have no work of your own to send.
+    """
     ann, bob, cy = team
     own = oid(bob)
     assert "pulled 1 commit " in bob.run("sync").out
@@ -71,6 +78,7 @@ def test_a_program_merges_automatically_and_your_merge_keeps_its_id(team: list[T
 
 @pytest.mark.slow
 def test_the_heads_of_a_replaced_merge_stay_in_the_history(team: list[Terminal]) -> None:
+    """Law: The heads of an automatic merge always stay in the history, even if it is replaced."""
     ann, bob, cy = team
     sync_as_program(bob)
     sync_as_program(cy)
@@ -81,6 +89,9 @@ def test_the_heads_of_a_replaced_merge_stay_in_the_history(team: list[Terminal])
 
 @pytest.mark.slow
 def test_a_tag_keeps_an_automatic_merge(team: list[Terminal]) -> None:
+    """Law: An automatic merge can be replaced when a further head arrives, but a tag that you have
+    synced keeps it.
+    """
     ann, bob, cy = team
     sync_as_program(bob)
     bob.run("tag", "built", "main")

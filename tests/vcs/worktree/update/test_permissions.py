@@ -121,6 +121,9 @@ WAYS_BACK = [
     "steps", [WAYS_BACK[0], *(pytest.param(each, marks=pytest.mark.slow) for each in WAYS_BACK[1:])]
 )
 def test_what_comes_back_is_as_closed_as_it_was(here: Terminal, steps: str) -> None:
+    """Law: An update makes no file more readable than it was on this machine, also when it is
+    renamed or comes back.
+    """
     do(here, f"mkdir -m 750 bank && echo 1 > bank/pay && chmod 640 bank/pay; {steps}")
     assert modes(here, "bank bank/pay own own/diary") == "750 640 755 644"
 

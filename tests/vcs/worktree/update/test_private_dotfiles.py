@@ -134,6 +134,9 @@ DROP = "sync; rm -r .mail; commit -m drop"
     ],
 )
 def test_no_way_to_write_opens_a_dot_path(source: Terminal, home: Terminal, commands: str) -> None:
+    """Law: If the working tree is your home folder, a new path that begins with a dot is for its
+    owner only. That doesn't apply inside a folder with the setgid bit.
+    """
     source.commit("secret", SECRET)
     assert run_and_spy(home, commands) == set()
     assert modes(home, ".mail", ".mail/login") == [0o700, 0o600]

@@ -91,6 +91,7 @@ def test_a_file_saved_at_the_last_moment_stays_and_so_do_all_others(
 def test_nothing_is_written_outside_through_a_new_symlink(
     repository: Replica, tmp_path: Path
 ) -> None:
+    """Law: No file that you receive is written outside the working tree."""
     write(tmp_path / "outside", {"b": "two", "c": "three"})
 
     def swap() -> None:
@@ -105,6 +106,9 @@ def test_nothing_is_written_outside_through_a_new_symlink(
 
 @pytest.mark.posix
 def test_an_edit_is_named_in_the_operation_log(repository: Replica, tmp_path: Path) -> None:
+    """Law: Before an update replaces or removes a file with an uncommitted edit, pyvcs stores the
+    edit.
+    """
     write(tmp_path / "here", {"a": "edited"})
     (tmp_path / "here/link").symlink_to("target")
     old = change_files(repository, {b"a": None, b"link": None})

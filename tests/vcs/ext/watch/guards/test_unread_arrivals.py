@@ -68,6 +68,7 @@ def conflicts(machine: Machine) -> list[object]:
 
 @pytest.mark.parametrize("save", [Machine.write, pytest.param(by_rename, marks=pytest.mark.slow)])
 def test_the_file_keeps_the_save_and_a_conflict_what_had_arrived(pair: Pair, save: Save) -> None:
+    """Law: If a save is stale, a watcher keeps what had arrived in a conflict."""
     laptop, desktop = pair
     arrive(pair)
     save(desktop, "trip.md", STALE)
@@ -289,6 +290,10 @@ def test_what_you_have_pulled_by_hand_is_kept_too(
 @pytest.mark.slow
 @pytest.mark.parametrize("restarts", [False, True])
 def test_every_unread_file_is_guarded(pair: Pair, *, restarts: bool) -> None:
+    """Law: A running watcher keeps any version that is overwritten after its next look, if no
+    program has read it, even if the save doesn't look stale. That needs Linux, and a disk that
+    records reads.
+    """
     laptop, desktop = pair
     names = [f"{number}.md" for number in range(6)]
     for name in names:
