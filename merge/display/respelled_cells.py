@@ -11,10 +11,10 @@ from collections.abc import Hashable, Sequence
 from itertools import chain, compress, filterfalse, islice, product, starmap
 from operator import eq, ne
 
-from pyvcs.merge.display.respelling import LETTERS, MISREAD, Way, respellings, shape, traits
-from pyvcs.merge.display.table_pair import TablePair, key_of_pair
 from pyvcs.merge.table.encodings import in_one_encoding
 from pyvcs.merge.table.keyed_table import Column, KeyedTable
+from pyvcs.merge.table.respelling import LETTERS, MISREAD, Way, respellings, shape, traits
+from pyvcs.merge.table.table_pair import TablePair, key_of_pair
 
 MAX_SAMPLE_ROWS = 2_000
 """Enough that the samples of 100,000 rows still overlap after a sort."""

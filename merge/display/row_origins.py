@@ -17,7 +17,6 @@ from typing import NamedTuple
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.display.bit_vector_lcs import quick_matched_runs
 from pyvcs.merge.display.changed_parts import Part, changed_parts, count_lines
-from pyvcs.merge.display.table_pair import TablePair, keeps_its_name
 from pyvcs.merge.sequence.pairs import grouped
 from pyvcs.merge.table.dialect import Cells, Rows, is_respelled, plain, without_ending
 from pyvcs.merge.table.encodings import in_utf8
@@ -36,6 +35,7 @@ from pyvcs.merge.table.named_rows import (
 )
 from pyvcs.merge.table.preamble import split_preamble
 from pyvcs.merge.table.saved_form import SAMPLE_LINES, in_one_form
+from pyvcs.merge.table.table_pair import TablePair, keeps_its_name
 from pyvcs.merge.text.lines import LF, is_utf8
 from pyvcs.merge.versions import Versions
 

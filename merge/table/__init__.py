@@ -12,7 +12,8 @@
 Without a key, rows match by their values in the columns that all versions have: by_content.py finds
 the equal ones, and edited_rows.py the edited ones. Before cells merge, same_row.py makes sure that
 no side has replaced the row. guess_key.py and cell_text.py only name rows for people.
-With a key, scaled_columns.py finds the new rows that may have an old unit.
+With a key, scaled_columns.py finds the new rows that may have an old unit, and table_pair.py those
+whose key has changed. It also pairs rows for `diff` and `blame`, with the help of respelling.py.
 If the result would mix two encodings, encodings.py converts the versions for a second try.
 
 If step 1 or 5 objects, a table with a key merges without it, and needs a review. One without a key

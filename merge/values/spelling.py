@@ -9,9 +9,9 @@ from contextlib import suppress
 
 from pyvcs.errors import CannotWrite
 from pyvcs.merge.display.respelled_cells import Respellings
-from pyvcs.merge.display.respelling import respellings, shape
-from pyvcs.merge.display.table_pair import is_same_title
 from pyvcs.merge.table.dialect import row_ending, spelled, without_ending
+from pyvcs.merge.table.respelling import respellings, shape
+from pyvcs.merge.table.table_pair import is_same_title
 from pyvcs.merge.text.lines import LF, is_utf8
 
 _PADDING = re.compile(rb'[\s,;"]|Unnamed: \d+')

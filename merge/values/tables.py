@@ -11,7 +11,6 @@ from functools import cache, cached_property, partial
 from typing import Any
 
 from pyvcs.errors import CannotWrite, Usage
-from pyvcs.merge.display.respelling import gist
 from pyvcs.merge.display.row_origins import RowOrigins, is_only_saved
 from pyvcs.merge.json.pointer import escape_token
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
@@ -29,6 +28,7 @@ from pyvcs.merge.table.named_rows import (
     picker,
     text_of,
 )
+from pyvcs.merge.table.respelling import gist
 from pyvcs.merge.table.saved_form import in_one_form
 from pyvcs.merge.text.lines import LF, differ_in_encoding
 from pyvcs.merge.values.change import Change

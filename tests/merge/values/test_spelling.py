@@ -4,7 +4,7 @@ import pytest
 
 from pyvcs.errors import CannotWrite
 from pyvcs.merge.display.respelled_cells import Respellings
-from pyvcs.merge.display.respelling import respellings
+from pyvcs.merge.table.respelling import respellings
 from pyvcs.merge.values.spelling import Repair
 
 

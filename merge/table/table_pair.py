@@ -1,9 +1,9 @@
-"""Pair the rows and columns of two versions of a table, for diffs, histories and repairs.
+"""Pair the rows and columns of two versions of a table, for diffs, repairs and merges.
 
 Idea.        Cells count as equal if saving may have turned one into the other. Rows pair by their
              key, and otherwise if at least half of their cells are equal. A row with a new key
              pairs with the one whose position it took, if no other cell differs.
-Invariant.   No row or column pairs with two others. Merges don't use this.
+Invariant.   No row or column pairs with two others.
 Cost.        Linear. Only rows whose text differs are split into cells.
 Not handled. A row whose key has changed together with another cell, or in a sort, counts as new.
 """
@@ -16,13 +16,13 @@ from functools import cache, partial
 from itertools import chain
 from operator import itemgetter
 
-from pyvcs.merge.display.respelling import LETTERS, ROUNDED, gist, respellings
 from pyvcs.merge.sequence.pairs import grouped, unique_pairs
 from pyvcs.merge.table.dialect import Cells, plain
 from pyvcs.merge.table.guess_key import is_named_like_a_key, key_for_diff
 from pyvcs.merge.table.keyed_table import Column, KeyedTable, RowName, rename_columns
 from pyvcs.merge.table.named_rows import TableKey, cells_of, picker
 from pyvcs.merge.table.preamble import index_of_name
+from pyvcs.merge.table.respelling import LETTERS, ROUNDED, gist, respellings
 
 MAX_CANDIDATES = 36
 """A value that suggests more pairs of rows than this is too common to mean anything."""
