@@ -60,6 +60,7 @@ def fsck_command(
     if as_json:
         problems = [_problem_shape(problem) for problem in report.problems]
         notes = [_problem_shape(note) for note in report.notes]
+        #: the number of objects, and two lists whose entries have `kind`, `message` and `oid`
         write_json({"objects": report.objects, "problems": problems, "notes": notes})
     else:
         for problem in report.problems:

@@ -38,6 +38,7 @@ def heads_command(session: Session, branch: str | None, as_json: bool) -> None:
             commit_shape(oid, commit, branches_at(replica, oid), tags_at(replica, oid))
             for oid, commit in commits
         ]
+        #: `heads` is a list of [commits](#commit-object)
         write_json({"branch": name, "tip": oid_shape(tip(replica, name)), "heads": shapes})
         return
     for oid, commit in commits:

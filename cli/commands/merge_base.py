@@ -44,12 +44,14 @@ def merge_base_command(
     if test_ancestry:
         answer = is_ancestor(replica, ours, theirs[0])
         if as_json:
-            write_json({"is_ancestor": answer})
+            write_json({"is_ancestor": answer})  #: the only field with `--is-ancestor`
         return DONE if answer else ANSWER_IS_NO
     bases = merge_bases(replica, ours, *theirs)
     shown = bases if show_all else bases[:1]
     if as_json:
         related = relation(replica, ours, theirs[0]).value if len(theirs) == 1 else None
+        #: The first commit is `before`, `after`, `equal` or `concurrent` to the second. With more
+        #: than two commits, `relation` is null.
         write_json({"merge_bases": [str(oid) for oid in shown], "relation": related})
     else:
         for oid in shown:

@@ -83,8 +83,8 @@ def pull_command(
             conflicts = _merge(replica, plan, autostash=autostash, as_json=as_json)
     if as_json:
         merged = {
-            "before": oid_shape(before.position.commit),
-            "after": oid_shape(replica.refs.position.commit),
+            "before": oid_shape(before.position.commit),  #: the commit before the pull
+            "after": oid_shape(replica.refs.position.commit),  #: the commit after it
             "conflicts": [conflict_shape(conflict) for conflict in conflicts],
             "assumed": assumed_shape(session.assumed()),
         }

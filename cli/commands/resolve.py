@@ -473,6 +473,6 @@ def _acceptance_shape(outcome: Acceptance) -> JsonObject:
     return {
         "path": path_shape(outcome.path),
         "pointer": outcome.pointer,
-        "accepted": suggestion_shape(outcome.accepted),
-        "open": outcome.why_open or None,
+        "accepted": suggestion_shape(outcome.accepted),  #: null if none was accepted
+        "open": outcome.why_open or None,  #: why the conflict is still open, or null
     }

@@ -127,6 +127,6 @@ def _shape(replica: Replica, oid: Oid, paths: Sequence[bytes]) -> JsonObject:
     shape = commit_shape(oid, commit, branches_at(replica, oid), tags_at(replica, oid))
     unresolved = conflicts_in_commit(replica, oid)
     shape["conflicts"] = [conflict_shape(conflict) for conflict in unresolved]
-    shape["assumed"] = assumed_shape(assumed_by(replica, oid))
+    shape["assumed"] = assumed_shape(assumed_by(replica, oid))  #: empty unless it is a merge
     shape["files"] = [file_diff_shape(file) for file in show(replica, oid, paths=paths)]
     return shape

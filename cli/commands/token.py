@@ -93,7 +93,7 @@ def revoke_command(session: Session, name: str) -> None:
 def _token_shape(token: Token) -> JsonObject:
     return {
         "name": token.name,
-        "move": list(token.rights.move),
-        "created": token.created_ms,
-        "expires": token.expires_ms,
+        "move": list(token.rights.move),  #: patterns of the branches and tags that it may write
+        "created": token.created_ms,  #: ms
+        "expires": token.expires_ms,  #: ms
     }

@@ -11,8 +11,8 @@ To add a field to `conflicts --json`:
    vcs/conflicts/messages.py. Then `status`, `merge`, `sync` and the others print it too.
 2. If it needs the repository, add it to `ConflictDetails` in vcs/conflicts/describe.py, and to
    `details_shape` in conflict.py. Then only `conflicts` prints it.
-3. List it in docs/reference/scripting.md: tests/cli/format/test_json_output.py compares the fields
-   of each command with that page. Test its value in tests/cli/commands/test_resolve_command.py.
+3. Explain it in a `#:` comment, and run `make docs`, which writes docs/reference/json.md. Test
+   its value in tests/cli/commands/test_resolve_command.py.
 
 The library and HTTP don't get the field by themselves. The library builds its conflicts in
 vcs/api/conflicts.py, and vcs/ext/server/__init__.py says where the server does.

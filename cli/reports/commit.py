@@ -81,7 +81,7 @@ def print_commit(
     commit = read_commit(replica, oid)
     if as_json:
         shape = commit_shape(oid, commit, branches_at(replica, oid))
-        write_json(shape | {"skipped": skipped_shape(skipped)})
+        write_json(shape | {"skipped": skipped_shape(skipped)})  #: as in `status`
         return
     current = head(replica)
     branch = current.branch

@@ -47,7 +47,8 @@ def _named(replica: Replica, oid: Oid) -> str:
 def _commit_shape(commit: ReplayedCommit) -> JsonObject:
     return {
         "id": str(commit.oid),
-        "source": oid_shape(commit.source),
+        "source": oid_shape(commit.source),  #: the commit that it was made from
+        #: if there are any, the command has stopped here, and this commit is unfinished
         "conflicts": [conflict_shape(conflict) for conflict in commit.conflicts],
         "assumed": assumed_shape(commit.assumed),
     }

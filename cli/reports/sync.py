@@ -23,8 +23,8 @@ def print_refusals(session: Session, *refusals: Refusal) -> None:
 def received_shape(received: StepResult) -> JsonObject:
     """Return what one side received as JSON: commits, and changed branches and tags."""
     return {
-        "commits": received.commits,
-        "moved": [
+        "commits": received.commits,  #: the number of commits
+        "moved": [  #: the branches that have changed
             {
                 "branch": move.branch,
                 "before": oid_shape(move.before),
@@ -33,6 +33,7 @@ def received_shape(received: StepResult) -> JsonObject:
             }
             for move in received.moved
         ],
+        #: the lists `new`, `moved` and `deleted`
         "tags": {change.value: list(received.names(change)) for change in TagUpdate},
     }
 
@@ -63,6 +64,7 @@ def step_shape(remote: Remote, key: str, result: StepResult, notes: Sequence[str
     return {
         "remote": remote.name_or_address,
         key: received_shape(result),
+        #: false if something was skipped or rejected
         "complete": not (result.lost or has_skipped or result.refusal),
-        "notes": list(notes),
+        "notes": list(notes),  #: warnings for people
     }

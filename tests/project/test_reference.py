@@ -1,9 +1,11 @@
-"""`docs/reference/cli.md` and `docs/reference/api.md` agree with the help and the docstrings."""
+"""The generated pages of docs/reference agree with the help, the docstrings and the code."""
 
 import re
 
 import api_reference
 import click
+import json_reference
+import pytest
 import reference
 
 
@@ -16,6 +18,12 @@ def test_the_page_of_all_commands_is_that_of_the_commands() -> None:
 def test_the_api_reference_is_that_of_the_docstrings() -> None:
     written = api_reference.PAGE.read_text(encoding="utf-8")
     assert written == api_reference.page(), "docs/reference/api.md is stale: run `make docs`"
+
+
+@pytest.mark.slow
+def test_the_fields_of_json_are_those_of_the_code() -> None:
+    written = json_reference.PAGE.read_text(encoding="utf-8")
+    assert written == json_reference.page(), "docs/reference/json.md is stale: run `make docs`"
 
 
 def test_the_usage_on_the_page_is_what_click_says() -> None:

@@ -149,12 +149,13 @@ def _lines_by_extension(paths: Sequence[bytes]) -> Iterator[str]:
 
 def _status_shape(status: DriverStatus) -> dict[str, object]:
     return {
-        "active": status.is_active,
-        "python": status.python,
-        "runs": status.runs,
-        "only_conflicts": status.only_conflicts,
-        "diff": status.diff,
-        "files": [path_shape(path) for path in status.files],
+        "active": status.is_active,  #: whether git uses the driver
+        "python": status.python,  #: the interpreter that git starts
+        "runs": status.runs,  #: whether that interpreter can run pyvcs
+        "only_conflicts": status.only_conflicts,  #: an option of `install-driver`
+        "diff": status.diff,  #: an option of `install-driver`
+        "files": [path_shape(path) for path in status.files],  #: the files that pyvcs merges
+        #: the files that it could also merge
         "other_files": [path_shape(path) for path in status.other_files],
     }
 

@@ -67,13 +67,13 @@ class PeerRecord:
     def as_json(self) -> dict[str, bool | int | str | None]:
         """Return the record as JSON data, for storing it and for the output of `pyvcs peers`."""
         return {
-            "seen": self.seen_ms,
-            "tried": self.tried_ms,
-            "behind": self.behind,
-            "ahead": self.ahead,
-            "error": self.error,
-            "failures": self.failures,
-            "named": self.is_named,
+            "seen": self.seen_ms,  #: ms
+            "tried": self.tried_ms,  #: ms
+            "behind": self.behind,  #: how many commits the peer lacked at the last sync
+            "ahead": self.ahead,  #: how many commits you lacked then
+            "error": self.error,  #: the last error
+            "failures": self.failures,  #: the number of failures in a row
+            "named": self.is_named,  #: whether you added it here
         }
 
 
