@@ -7,6 +7,7 @@ the version of click.
 import inspect
 import re
 import sys
+import textwrap
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -85,7 +86,10 @@ def _command(path: str, command: click.Command) -> Iterator[str]:
     yield f"{'####' if ' ' in path else '###'} pyvcs {path}\n"
     yield f"```text\n{_usage(path, command)}\n```\n"
     for paragraph in _help(command).partition("Example:\n")[0].split("\n\n"):
-        if paragraph.strip():
+        sentence, _, settings = paragraph.partition(":\n  ")
+        if settings:
+            yield f"{_prose(sentence)}:\n\n```text\n{textwrap.dedent('  ' + settings)}\n```\n"
+        elif paragraph.strip():
             yield _prose(paragraph) + "\n"
     options = [
         part for part in command.params if isinstance(part, click.Option) and not part.hidden

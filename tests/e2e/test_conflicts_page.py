@@ -32,7 +32,7 @@ def ada(tmp_path: Path):
 
 
 def test_the_first_example_runs_as_it_is_shown(ada):
-    check(PAGE.partition("## Suggestions")[0], ada)
+    check(PAGE, ada)
     assert ada.run("cat", "main:prices.json").out == prices(5.5, 3)["prices.json"]
 
 

@@ -1,4 +1,4 @@
-"""docs/guides/git-hosts.md, typed as it stands. git redirects the URL of the host to a folder."""
+"""The git host of docs/guides/git.md, whose URL git redirects to a folder."""
 
 from pathlib import Path
 
@@ -29,7 +29,7 @@ def test_the_page_runs_as_it_is_shown(tmp_path: Path) -> None:
     url = "https://git.example.org/ann/soup.git"
     ann.write("gitconfig", f'[url "{host.folder.as_uri()}"]\ninsteadOf = {url}\n')
     ann.environ["GIT_CONFIG_GLOBAL"] = str(ann.folder / "gitconfig")
-    page = (ROOT / "docs/guides/git-hosts.md").read_text(encoding="utf-8")
-    pull_request, _, rest = page.partition("## Connect")
-    check(pull_request + AFTER_A_REVIEW + rest, ann)
+    page = (ROOT / "docs/guides/git.md").read_text(encoding="utf-8")
+    section = page.partition("\n## Use a git host")[2].partition("\n## ")[0]
+    check(section + AFTER_A_REVIEW, ann)
     assert host.git("log", "--format=%s", "guests") == "Serve six guests\na recipe"

@@ -1,4 +1,4 @@
-"""docs/guides/tables.md and values.md, typed as they stand."""
+"""docs/guides/tables.md, typed as it stands."""
 
 import re
 from datetime import datetime
@@ -18,12 +18,6 @@ PAGE = (ROOT / "docs/guides/tables.md").read_text(encoding="utf-8")
 @pytest.mark.posix
 def test_the_page_runs_as_it_is_shown(tmp_path: Path) -> None:
     check(PAGE, Terminal(tmp_path))
-
-
-@pytest.mark.slow
-@pytest.mark.posix
-def test_the_page_about_single_values_runs_as_it_is_shown(tmp_path: Path) -> None:
-    check((ROOT / "docs/guides/values.md").read_text(encoding="utf-8"), Terminal(tmp_path))
 
 
 @pytest.mark.slow

@@ -53,6 +53,11 @@ def test_help_of_any_shape_becomes_plain_markdown() -> None:
         """Stir the pots.
 
         \b
+        Add this to your settings:
+          [stir]
+          pots = 2
+
+        \b
         Example:
           pyvcs stir left
           pyvcs stir right
@@ -61,6 +66,7 @@ def test_help_of_any_shape_becomes_plain_markdown() -> None:
     told = "\n".join(reference._command("stir", stir))
     assert "\npyvcs stir [OPTIONS] [POTS]... {left|right}\n" in told
     assert "\nStir the pots.\n" in told
+    assert "\nAdd this to your settings:\n\n```text\n[stir]\npots = 2\n```\n" in told
     assert "- `-s`, `--speed INTEGER`: In \\[Hz], \\*2. (default: 3)\n" in told
     assert "- `--hard`, `--soft`: `a*b` is \\<code>.\n" in told
     assert "```sh\npyvcs stir left\npyvcs stir right\n```\n" in told

@@ -37,6 +37,24 @@ from pyvcs.state.atomic_write import replace_file
 def git_command() -> None:
     """Let git merge with pyvcs.
 
+    Mergiraf can merge your source code as well. Install it globally, and then run install-driver
+    in each repository, without --global.
+
+    \b
+    For `jj resolve --tool pyvcs`, add this with `jj config edit --user`:
+      [merge-tools.pyvcs]
+      merge-args = ["git", "driver", "$base", "$left", "$right", "-o", "$output",
+        "--path", "$path", "--marker-size", "$marker_length", "--style", "diff3"]
+      merge-conflict-exit-codes = [10]
+
+    \b
+    For Mercurial, add this to ~/.hgrc. A value in conflict gets no markers:
+      [merge-tools]
+      pyvcs.executable = pyvcs
+      pyvcs.args = merge-file $local $base $other -o $output
+      [merge-patterns]
+      **.json = pyvcs
+
     \b
     Example:
       pyvcs git install-driver

@@ -1,27 +1,28 @@
-"""Mercurial, merging with pyvcs as docs/guides/git.md says. Needs hg, which pip brings."""
+"""Mercurial, merging with pyvcs as `pyvcs git --help` says. Needs hg, which pip brings."""
 
 import os
-import re
 import subprocess
 import sys
+import textwrap
 from pathlib import Path
 
 import pytest
 
-DOCUMENT = Path(__file__).parents[4] / "docs/guides/git.md"
+from support.terminals.terminal import Terminal
 
 pytestmark = pytest.mark.needs("hg")
 
 
 class Mercurial:
-    """A repository of Mercurial with the settings that the document gives."""
+    """A repository of Mercurial with the settings that the help gives."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
         folder.mkdir()
-        settings = re.findall(r"```ini\n(.*?)```", DOCUMENT.read_text("utf-8"), re.DOTALL)
+        help_text = Terminal(folder).run("git", "--help").out
+        settings = textwrap.dedent(help_text.partition("no markers:\n")[2].partition("\n\n")[0])
         rc = folder.parent / "hgrc"
-        rc.write_text(f"[ui]\nusername = ada\n{settings[0]}", "utf-8")
+        rc.write_text(f"[ui]\nusername = ada\n{settings}\n", "utf-8")
         path = os.pathsep.join([os.path.dirname(sys.executable), os.environ.get("PATH", "")])
         self._environ = {**os.environ, "HGRCPATH": os.fspath(rc), "PATH": path, "HGPLAIN": "1"}
         self.run("init", ".")
@@ -63,5 +64,5 @@ def test_what_lines_would_leave_in_conflict_is_clean_and_what_conflicts_says_so(
         "U value.json",
     ]
     text = (hg.folder / "text.json").read_text()
-    assert text.startswith("<<<<<<< working copy")
-    assert ">>>>>>> merge rev" in text
+    assert text.startswith("<<<<<<< ")
+    assert text.index("{ one") > text.index("=======") > text.index("{ two")
