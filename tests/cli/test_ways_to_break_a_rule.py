@@ -16,6 +16,10 @@ from pyvcs.api.repository import replica_of
 from pyvcs.errors import FailedCheck
 from pyvcs.history.violations import may_refuse
 from pyvcs.operations.steps.broken_files import MAX_PARSED_BYTES
+from pyvcs.operations.steps.commit_contents import NewEdit, commit_together
+from pyvcs.operations.steps.heads import with_heads
+from pyvcs.queries.revision import resolve_commit
+from pyvcs.transaction import transaction
 from support.people import ADA
 from support.replication.servers import client_of, new_token, serving
 from support.terminals.terminal import Terminal
@@ -96,6 +100,21 @@ def resolve(repository: Repository) -> None:
     repository.resolve(repository.conflicts()[0], value="blue")
 
 
+def new_command(repository: Repository) -> None:
+    Path("members.json").write_text(OLD)
+    replica, merge = replica_of(repository), repository.merge("dan")
+    repository.undo()
+    with transaction(replica, "a command of tomorrow") as tx:
+        tx.commit(with_heads(replica, tx.refs, "main", [resolve_commit(replica, merge.id)]), "x")
+
+
+def beside_a_live_file(ann: Terminal) -> str:
+    """A page does this when it restores a folder."""
+    ann.commit("live", {".pyvcs.toml": 'live = ["notes"]\n' + RULES})
+    edit = NewEdit("both", {b"notes": b"typed", b"members.json": NEW.encode()}, author=ADA)
+    return called(lambda repository: commit_together(replica_of(repository), [edit]), ann)
+
+
 def posted(route: str, ann: Terminal, *, is_live: bool = False) -> str:
     if is_live:
         ann.commit("live", {".pyvcs.toml": 'live = ["members.json"]\n' + RULES})
@@ -129,6 +148,8 @@ REFUSING: dict[str, Callable[[Terminal], str]] = {
     "library resolve": partial(called, resolve),
     "page": partial(posted, "documents/members.json"),
     "page restore": partial(posted, "restore"),
+    "beside a live file": beside_a_live_file,
+    "new command": partial(called, new_command),
 }
 ACCEPTING: dict[str, Callable[[Terminal], str]] = {
     "--no-verify": partial(edited, "commit --no-verify -am dan"),
@@ -173,6 +194,27 @@ def test_only_a_new_violation_is_refused_or_named(ann: Terminal, way: str, *, is
     assert "pink" not in told or way == "live"  # `status` has no record of which ones are old.
     is_refused = is_new and way in REFUSING
     assert ("blue" in ann.run("cat", "main:members.json").out) != is_refused, told
+
+
+@pytest.mark.parametrize(
+    "commands",
+    [
+        "switch dan",
+        "branch old HEAD~1; branch --move main new",
+        "reset --hard HEAD~1",
+        "reset --soft HEAD~1; stash",
+        "undo",
+        "reset --hard dan; undo; redo",
+        "op restore 3",
+        "sync --reset ../bob",
+        "clone . ../cem",
+        "push ../bob dan",
+    ],
+)
+def test_you_can_go_to_any_version_that_exists(ann: Terminal, commands: str) -> None:
+    ann.commit("no more pink", {"members.json": members(ann="red")})
+    for command in commands.split(";"):
+        ann.run(*command.split())
 
 
 @pytest.mark.parametrize("policy", ["resolve", "continue"])

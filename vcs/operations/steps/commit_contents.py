@@ -15,6 +15,8 @@ from pyvcs.conflicts.stop import draft_conflicts
 from pyvcs.errors import PathUnknown, PyvcsError, Refused, RevisionUnknown, Usage
 from pyvcs.history.violations import may_refuse
 from pyvcs.identity import Identity
+from pyvcs.merge.conflicts.names import subject_of
+from pyvcs.merge.file_format import RULES_PATH
 from pyvcs.merge.tree.side import rules_in
 from pyvcs.objects import codec
 from pyvcs.objects.commit import NONCE, Commit, Timestamp
@@ -148,11 +150,12 @@ def _commit_in(
                 new_heads[branch].append(merge)
     moved = refs
     is_checked = False  # In a live document, any value may be half typed.
+    paths = {subject_of(path) for edit in edits for path in edit.changed} - {RULES_PATH}
     for branch, oids in new_heads.items():
         moved = with_heads(replica, moved, branch, {*refs.branch(branch).oids, *oids})
         tip = moved.tips[branch]
         is_live = rules_in(replica.store, replica.store.commit(tip).tree).is_live
-        if not all(any(map(is_live, edit.changed)) for edit in edits):
+        if not (paths and all(map(is_live, paths))):
             is_checked = True
             tx.rules.refuse(tip, [refs.tips.get(branch)])
             if claims and not replica.has_lock and may_refuse(replica.store, tip):
