@@ -163,7 +163,8 @@ def test_an_answered_undo_counts_once_and_can_be_redone(tmp_path, part, choice, 
         # A message may quote another revert, whose record must not count for this one.
         store.revert(undo, message=undo.message, author=ADA)
         assert store.read_json("a.json") == before
-        store.revert(mine, author=ADA, **request)
+        again = store.revert(mine, author=ADA, **request | {"message": " "})
+        assert again.message.startswith('Revert "')
         assert (store.read_json("a.json"), store.fsck()) == (expected, [])
 
 

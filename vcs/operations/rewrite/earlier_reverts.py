@@ -64,7 +64,7 @@ def revert_record(
 def reworded(message: str, text: str) -> str:
     """Return the message of a revert with another subject, from which any record is removed."""
     own = _PLACE.sub("", _SENTENCE.sub("", text)).strip()
-    return f"{own}\n\n{message.partition('\n\n')[2]}"
+    return f"{own}\n\n{message.partition('\n\n')[2]}" if own else message
 
 
 def with_new_ids(replica: Replica, message: str, *, source: Oid, onto: Collection[Oid]) -> str:
