@@ -150,6 +150,7 @@ def test_after_your_token_is_revoked_your_words_stay_out_of_the_password_box(
     page.keyboard.type(" my words\ngo on")
     expect(page.get_by_label("Token")).to_have_value("")
     expect(page.locator("#who")).to_have_text("Your token is no longer valid.")
+    ada.sees_state("Your token is invalid")
 
 
 def test_a_view_says_that_the_server_does_not_respond(replica: Replica, visit: Visit) -> None:
