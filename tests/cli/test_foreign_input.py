@@ -21,6 +21,7 @@ def me(tmp_path: Path) -> Terminal:
 
 @pytest.mark.slow
 def test_a_merge_tool_never_sees_the_name_of_the_file(me: Terminal) -> None:
+    """Guard: A merge tool gets fixed names in a private folder."""
     me.commit("base", {NAME: "1\n"})
     me.run("switch", "-c", "other")
     me.commit("theirs", {NAME: "2\n"})
@@ -32,6 +33,7 @@ def test_a_merge_tool_never_sees_the_name_of_the_file(me: Terminal) -> None:
 
 
 def test_an_editor_gets_names_only_in_its_file(me: Terminal) -> None:
+    """Guard: An editor gets names only in a file."""
     me.write("../editor", 'echo "$@" > ../arguments; cp "$1" ../text; echo message > "$1"')
     me.environ["PYVCS_EDITOR"] = "sh ../editor"
     me.write(NAME, "1")
@@ -49,6 +51,7 @@ def test_status_escapes_the_name_of_a_branch(me: Terminal, form: str) -> None:
 
 @pytest.mark.slow
 def test_the_command_imports_no_module_of_the_working_tree(me: Terminal) -> None:
+    """Guard: The command `pyvcs` imports nothing from the working tree."""
     for module in ("click", "pyvcs", "blake3", "sitecustomize"):
         me.write(f"{module}.py", "open('ran', 'w')")
     assert me.type_line("env pyvcs status").code == 0
@@ -56,6 +59,7 @@ def test_the_command_imports_no_module_of_the_working_tree(me: Terminal) -> None
 
 
 def test_a_yaml_tag_constructs_nothing(me: Terminal) -> None:
+    """Guard: YAML, JSON and TOML are read as plain data."""
     tag = "run: !!python/object/apply:os.system [touch ran]\n"
     for side, (a, b) in {"base": (1, 1), "ours": (2, 1), "theirs": (1, 2)}.items():
         me.write(f"{side}.yaml", f"a: {a}\n{tag}b: {b}\n")
@@ -66,6 +70,7 @@ def test_a_yaml_tag_constructs_nothing(me: Terminal) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("paths", [["/"], ["/store", "/store/"]])
 def test_a_token_follows_no_redirect(me: Terminal, paths: list[str]) -> None:
+    """Guard: pyvcs follows no redirect, and only tries your address again with a final slash."""
     requests = []
 
     class Redirecting(BaseHTTPRequestHandler):

@@ -1,4 +1,10 @@
-"""A short command makes all imports lazy. Elsewhere, only those that say `lazy` wait."""
+"""A short command makes all imports lazy. Elsewhere, only those that say `lazy` wait.
+
+Only a short command makes all imports lazy. In the library, the setting would affect your whole
+process, and servers and watchers would load new modules after an upgrade. Dataclasses are the
+standard ones, and regular expressions compile on import. Home-made lazy versions would save up to a
+quarter of the time of a short command, but would put special code into hundreds of files.
+"""
 
 import subprocess
 import sys

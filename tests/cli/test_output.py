@@ -110,6 +110,7 @@ def test_the_lines_of_a_json_string_get_our_colours_and_no_others(tmp_path: Path
 @pytest.mark.slow
 @pytest.mark.posix
 def test_a_whole_file_is_escaped_for_a_pager(tmp_path: Path) -> None:
+    """Guard: A pager gets escaped text, in a pipe."""
     terminal = Terminal.init(tmp_path / "here")
     terminal.commit("first", {"tide": f"{TITLE}\n"})
     _, shown = on_a_terminal(terminal, "show", "HEAD:tide", PYVCS_PAGER="sed s/^/paged:/")

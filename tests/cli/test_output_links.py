@@ -31,6 +31,13 @@ def me(tmp_path: Path) -> Terminal:
 def test_a_link_in_a_working_tree_is_refused(
     me: Terminal, tmp_path: Path, command: str, output: str
 ) -> None:
+    """Guard: A link on the way to an output file is refused in a working tree.
+
+    Not handled: A concurrent sync can create a symlink just after the check for `-o`, a push to
+    `file://` or a hook. If your home folder is a working tree, `-o` and pushes trust the symlinks
+    that are committed there. We follow symlinks when we read `commit.template`, git's exclude
+    files, and the git driver's merge rules.
+    """
     (me.folder / "file").symlink_to("../outside/out")
     (me.folder / "folder").symlink_to("../outside")
     (me.folder / "loop").symlink_to("loop")

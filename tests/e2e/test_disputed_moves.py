@@ -1,4 +1,10 @@
-"""A card that the sides have in different lists is one conflict, however you resolve it."""
+"""A card that the sides have in different lists is one conflict, however you resolve it.
+
+Why one conflict? With a conflict in each list, two people can give opposite answers on different
+replicas, and no refusal can prevent that. One conflict around both lists would drop the other edits
+in them. A card without an id still gets two conflicts, because we can't recognize it for certain
+once it is edited.
+"""
 
 import json
 import re

@@ -100,6 +100,10 @@ def check_syncs(folder: Path, stick: Path, text: str) -> None:
 def test_a_folder_syncs_after_a_kill_and_a_reboot_until_you_uninstall(
     home: Path, runtime: Path, tmp_path: Path
 ) -> None:
+    """Guard: Every word of the unit is quoted, and no shell parses it. Python runs with `-P`, and a
+    hook must be yours. The unit gets no token or key, but it does get `GIT_SSH_COMMAND` and
+    `PYVCS_SSH`.
+    """
     notes, stick = notes_in(home / ODD_NAME), tmp_path / "stick"
     with logged_in(home, runtime) as login:
         service = install(login, notes, str(stick))

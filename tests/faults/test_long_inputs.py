@@ -36,12 +36,14 @@ def assert_is_refused(error: type[Exception], read: Callable[..., object], *give
 
 @pytest.mark.slow
 def test_a_revision_with_many_steps_is_refused(tmp_path: Path) -> None:
+    """Guard: An invalid revision is refused in linear time."""
     replica = new_repository(tmp_path)
     revision = "main" + "~" * LENGTH + "x"
     assert_is_refused(RevisionUnknown, resolve_commit, replica, revision)
 
 
 def test_a_pushed_tree_whose_name_never_ends_is_refused() -> None:
+    """Guard: An invalid tree is refused in linear time."""
     tree = b"tree %d\0" % (2 * LENGTH) + b"f " * LENGTH
     assert_is_refused(InvalidObject, decode_untrusted, Kind.TREE, tree)
 

@@ -24,6 +24,13 @@ ALL = [(kind, command) for kind, commands in COMMANDS_BY_KIND.items() for comman
 def test_nothing_outside_changes_leaks_or_hangs(tmp_path: Path, kind: str, command: str) -> None:
     """Law: A sync follows no symlink inside a remote at a path, and uses neither its settings nor
     its working tree. The exceptions, which docs/internals/inputs.md lists, need `safe.directory`.
+
+    Guard: In a repository or folder remote, we follow no links, and open only regular files.
+
+    Not handled: A hard link can be swapped in just after our check, if the system lets the attacker
+    create it. On Windows, so can a symlink or a junction. A file that is truncated during a sync
+    can crash the process. With `safe.directory`, the folder `.pyvcs`, its `config` and `exclude`
+    files and its hooks may be symlinks, but nothing else in it.
     """
     done = subprocess.run(
         [sys.executable, "-m", "support.replication.swapped_files", kind, command],

@@ -4,6 +4,10 @@ Law.         Each edit is in her final files or in an open conflict, unless its 
              at once, or somebody replaced it who had seen it. Nothing unfinished is published, and
              she can still finish or abort what she began.
 Method.      Each edit writes a word in capitals that no other edit has. Ann works on /k of a.json.
+
+A merge in progress blocks only the saves of its conflicted files. Otherwise, one person's conflict
+would stop every program that uses the branch. A rebase blocks all saves, because each would keep
+the commits that it removes.
 """
 
 import asyncio

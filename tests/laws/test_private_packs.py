@@ -74,6 +74,7 @@ def take_step(ada: Replica, root: Path, step: str, text: str) -> None:
 @example(["gc", "tag", "amend"])
 @example(["branch", "share", "gc", "annotate", "delete", "commit", "untag"])
 def test_a_clone_gets_only_what_shared_refs_reach(steps: list[str]) -> None:
+    """Guard: A stored block is sent only if shared refs reach all of it."""
     with TemporaryDirectory() as folder:
         root = Path(folder)
         ada = new_repository(root)

@@ -1,4 +1,8 @@
-"""A command parses a large document once, and the library shares no values between calls."""
+"""A command parses a large document once, and the library shares no values between calls.
+
+The cache stays small. A parsed document takes several times the memory of its text, and a larger
+cache saves `log -p` only a sixth of its time.
+"""
 
 import pytest
 

@@ -11,7 +11,8 @@ Source.      The small scope hypothesis, in Jackson, "Software Abstractions" (20
              Commutative Replicated Data Types" (2011).
 
 Begin with `faults.py`, and with the examples in `test_smallest_faults.py`. When you fix a bug, add
-its history there.
+its history there. `make test` covers histories of four commits. Serious bugs tend to need five or
+more, so run `make fuzz` when you change how files with unresolved conflicts are merged.
 
 In `tests/`, `../.venv/bin/python -m small_histories all 5 --core --shapes line --show` prints the
 smallest history for each failure. With `dense 200` in place of `all 5`, it draws histories of eight

@@ -1,4 +1,8 @@
-"""Merges read TOML 1.0, whichever `tomli` is installed. `make oldest` runs this, too."""
+"""Merges read TOML 1.0, whichever `tomli` is installed.
+
+Newer versions of `tomli` also read TOML 1.1, so we refuse its additions ourselves, and have to
+learn any further ones. An upper bound would keep other packages from being installed beside pyvcs.
+"""
 
 import pytest
 

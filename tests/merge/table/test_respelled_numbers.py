@@ -1,4 +1,8 @@
-"""A number that a program has merely saved gives way to an edit. A lone 3.10 -> 3.1 is an edit."""
+"""A number that a program has merely saved gives way to an edit. A lone 3.10 -> 3.1 is an edit.
+
+A real edit wins over a program's reformatting of a whole column. Otherwise, a price list that a
+spreadsheet has merely saved would conflict with every changed price.
+"""
 
 from typing import Any
 

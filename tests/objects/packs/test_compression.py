@@ -55,5 +55,6 @@ def test_other_bytes_are_refused() -> None:
 
 
 def test_a_frame_that_is_longer_than_declared_is_refused() -> None:
+    """Guard: Decompression stops at the declared length."""
     with pytest.raises(Corrupt):
         decompressed(compressed(bytes(1_000_000)), 10)

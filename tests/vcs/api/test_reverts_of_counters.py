@@ -1,4 +1,9 @@
-"""A revert changes a counter once, however many replicas make it, and also after a rebase."""
+"""A revert changes a counter once, however many replicas make it, and also after a rebase.
+
+Reverts have a common parent, because teaching merges to read messages would change their results.
+That parent is never signed. A host that requires signatures refuses it, which is better than a
+wrong sum that nobody notices.
+"""
 
 from pathlib import Path
 from typing import Any

@@ -1,4 +1,8 @@
-"""A save without `onto` only creates a file, or repeats its content."""
+"""A save without `onto` only creates a file, or repeats its content.
+
+In a backend, all users share one identity and one `Repository`. So neither comparing authors nor
+remembering reads would keep them from overwriting each other.
+"""
 
 import pytest
 

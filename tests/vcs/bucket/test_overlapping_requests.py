@@ -1,4 +1,7 @@
-"""In a bucket, a `request` counts once, even if its attempts overlap, or one of them dies."""
+"""In a bucket, a `request` counts once, even if its attempts overlap, or one of them dies.
+
+A claim doesn't hold the commit itself, because an older `filter` wouldn't remove that content.
+"""
 
 import json
 from concurrent.futures import ThreadPoolExecutor

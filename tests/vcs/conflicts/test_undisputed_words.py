@@ -1,4 +1,9 @@
-"""In live prose, each side of a conflict has the words that nobody disputes."""
+"""In live prose, each side of a conflict has the words that nobody disputes.
+
+The merge stores what each person wrote, so that it can tell who wrote it. A side gets the
+undisputed words when you take it. A server also commits those words into each side at once, or they
+would vanish from the screen during the conflict.
+"""
 
 import json
 

@@ -53,6 +53,7 @@ def test_a_change_ends_the_wait(here, server, command) -> None:
 
 
 def test_a_private_branch_is_no_news(here, server) -> None:
+    """Guard: A client that waits for news learns only of changes that a sync would show it."""
     last = server.answer(News())
     here.run("switch", "-c", "private")
     here.commit("second", {"a": "2"})

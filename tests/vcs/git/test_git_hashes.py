@@ -1,4 +1,7 @@
-"""The git fields of a commit or a tag count only if they fit it."""
+"""The git fields of a commit or a tag count only if they fit it.
+
+Believing the hashes on your own branch would be faster, but peers commit there, too.
+"""
 
 import subprocess
 import sys
@@ -79,6 +82,14 @@ def tree_with(git: GitHistory, *rows: tuple[bytes, bytes]) -> str:
 def test_git_gets_the_files_that_you_see(
     git: GitHistory, field: tuple[str, bytes], has_hash: bool
 ) -> None:
+    """Guard: The git fields of a commit or tag count only if they fit; see docs/formats/git.md.
+
+    Not handled: Fetching a malformed git tree and pushing it again doesn't sanitize it, because we
+    preserve git's hashes. A forbidden name such as `.pyvcs` appears as `git-1-NAME` here, but gets
+    its original name back in git. Git may also take an unusual mode for a submodule. A submodule is
+    an ordinary file here, so a commit made in git can pass for one that we pushed, if they differ
+    only in whether a path is a submodule.
+    """
     ours = imported(git)
     honest = read_commit(ours)
     forged = plant(ours, replace(honest, extra=(*honest.extra, field) if has_hash else (field,)))

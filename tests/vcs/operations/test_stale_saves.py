@@ -1,4 +1,10 @@
-"""`commit` stops at a file that lacks what has arrived, until you name that file to `add`."""
+"""`commit` stops at a file that lacks what has arrived, until you name that file to `add`.
+
+Why don't we merge a stale save? It may come from an editor with an old copy, but also from a
+generator. A merge would bring back finished tasks, and lines that the generator has left out on
+purpose. We can't simply commit before each update, because a hook may refuse that, and other
+processes update the files, too. In public histories, about 1 % of ordinary saves look stale.
+"""
 
 from pathlib import Path
 

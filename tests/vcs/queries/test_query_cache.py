@@ -1,4 +1,10 @@
-"""Cached logs and blames save work, and never change an answer."""
+"""Cached logs and blames save work, and never change an answer.
+
+Why only in memory? An index of changed paths on disk would speed up a repeated `log PATH`, but slow
+down the first one. A forged index could hide a commit, and `gc` and `filter` would have to know of
+it. The history and the blame of a value have no index, either: they skip the commits that the
+cached log of its file leaves out.
+"""
 
 import json
 from collections.abc import Callable, Iterator, Sequence

@@ -23,6 +23,7 @@ def checked(magic: bytes, content: bytes | None) -> object:
 
 
 def test_the_cache_of_a_peer_is_never_loaded(tmp_path: Path) -> None:
+    """Guard: A peer's cache is never loaded, because its checksum can be forged."""
     (tmp_path / "cache").write_bytes(with_checksum(MAGIC, "value"))
     assert read_cache(DirectoryBackend(tmp_path), "cache", MAGIC) == "value"
     assert read_cache(DirectoryBackend(ForeignFolder(tmp_path, "")), "cache", MAGIC) is None

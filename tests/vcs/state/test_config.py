@@ -261,6 +261,7 @@ def test_git_is_asked_again_if_it_knew_nobody(open_for_long: Replica, tmp_path: 
 
 @pytest.mark.skipif(os.name == "nt", reason="permissions of POSIX")
 def test_only_the_owner_may_read_a_file_with_a_token(tmp_path: Path) -> None:
+    """Guard: A file of settings with a token or a key is private."""
     config = config_in(tmp_path)
     file = tmp_path / "config"
     config.set("user.name", "Ada")

@@ -19,6 +19,7 @@ def mode_of(path: Path) -> int:
 
 
 def test_a_new_store_is_private_but_no_working_tree(tmp_path: Path) -> None:
+    """Guard: A new store has mode 700."""
     here = Terminal.init(tmp_path / "here")
     here.run("clone", ".", "../clone")
     here.run("init", "--bare", "../bare")

@@ -1,4 +1,8 @@
-"""A clone that loses its connection leaves nothing behind."""
+"""A clone that loses its connection leaves nothing behind.
+
+An interrupted clone starts again, because a folder that is neither empty nor a repository would
+need its own rules of trust. On an unreliable connection, use `init` and `sync`.
+"""
 
 import random
 import re

@@ -1,4 +1,10 @@
-"""Signed commits: what git says about ours, and what we say about git's and about forgeries."""
+"""Signed commits: what git says about ours, and what we say about git's and about forgeries.
+
+We accept a signature in any valid encoding, and add no `encoding` header for git. Requiring one
+normal form would reject most honest ECDSA signatures of git, and the header wouldn't stop an
+attacker. So, as in git, anyone can give an old commit a new id, and merging that copy can undo a
+revert.
+"""
 
 import subprocess
 from dataclasses import replace
@@ -125,6 +131,8 @@ def test_show_says_in_one_line_who_has_signed(team: Team) -> None:
 def test_no_changed_commit_has_a_good_signature(tmp_path: Path, signer: str) -> None:
     """Law: `%G?` prints `G` only if an allowed key has signed the commit with these files, parents
     and message.
+
+    Guard: The command line of `ssh-keygen` gets nothing from a signed commit but a valid date.
     """
     team = Team(tmp_path, "folder" if "without" in signer else "git")
     ada = team.ada

@@ -155,7 +155,10 @@ COMMANDS = [
 def test_a_command_sends_a_token_only_to_its_server(
     ann: Terminal, ours: Listener, stranger: Listener, source: Source, path: str
 ) -> None:
-    """Law: A token is sent only to the server that it is for."""
+    """Law: A token is sent only to the server that it is for.
+
+    Guard: `remote.NAME.token` and `PYVCS_TOKEN` are each for one server.
+    """
     source(ann, ours.url + path)
     ann.run("remote", "add", "ours", ours.url + path)
     ann.run("remote", "add", "stranger", stranger.url + path)

@@ -55,6 +55,7 @@ def answers_on_macos(path: Path, monkeypatch: pytest.MonkeyPatch) -> tuple[bool,
 def test_a_writer_is_noticed_on_macos(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, mode: str, *, is_open: bool
 ) -> None:
+    """Guard: `cat` gets an absolute path, and `lsof` gets none. No shell parses it."""
     log = tmp_path / "née\nf1"
     log.touch()
     with log.open(mode) as file:

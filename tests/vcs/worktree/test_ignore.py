@@ -130,6 +130,8 @@ def test_pyvcsignore_has_the_last_word_in_its_folder() -> None:
 def test_no_line_makes_matching_slow() -> None:
     """Nothing counts the steps of a pattern. A search that is tried again for each star does not
     end within a life, so it is enough that this ends; in a process that can be given up.
+
+    Guard: Regular expressions are built from the globs of ignore files, without backtracking.
     """
     program = """
 from pyvcs.worktree.ignore_rules import Ignore

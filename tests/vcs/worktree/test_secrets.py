@@ -1,4 +1,8 @@
-"""A new secret is committed only if you name it, and no update makes it a tracked file."""
+"""A new secret is committed only if you name it, and no update makes it a tracked file.
+
+A commit stops at a new secret, instead of skipping it. In real projects, most such files are test
+keys, and a commit without them gives broken clones.
+"""
 
 from pathlib import Path
 

@@ -1,4 +1,8 @@
-"""The key of a list can say that its items run in order. pyvcs then guesses no order."""
+"""The key of a list can say that its items run in order. pyvcs then guesses no order.
+
+Only a few names of keys make the order of a list matter. Names like `rules` and `tasks` also hold
+lists whose order means nothing, where every pair of appends would conflict.
+"""
 
 from typing import Any
 

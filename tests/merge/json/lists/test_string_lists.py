@@ -1,4 +1,9 @@
-"""In a list of distinct strings, an item is the same wherever it stands."""
+"""In a list of distinct strings, an item is the same wherever it stands.
+
+Why not diff3? There, removing one name conflicts with adding the next, and people who resolve that
+sometimes put the removed account back. Numbers still follow diff3, because `[1, 2]` and `[1, 3]`
+may be two values of one coordinate.
+"""
 
 import pytest
 

@@ -206,6 +206,7 @@ def test_overlapping_texts_of_two_people_are_refused(team: Team) -> None:
 
 @pytest.mark.slow
 def test_a_notice_counts_only_for_the_history_above_it(team: Team) -> None:
+    """Guard: A notice counts only for its own history."""
     ann, ben, hub = team
     eve = Terminal.init(ann.folder.parent / "eve")
     eve.run("switch", "-c", "eve/x")
@@ -259,6 +260,7 @@ def test_a_history_that_is_merged_with_a_filtered_one_converges(team: Team) -> N
     ],
 )
 def test_a_malformed_notice_changes_nothing(team: Team, filters: object) -> None:
+    """Guard: We accept a notice only in its exact form, and never from git."""
     ann, ben, _ = team
     before = tip(ben)
     (notice,) = json.loads(ben.run("filter", "--show").out)

@@ -1,4 +1,8 @@
-"""git itself, merging with pyvcs: real merges, rebases and conflicts."""
+"""git itself, merging with pyvcs: real merges, rebases and conflicts.
+
+The driver starts once for each file. One that stays in the background works only on Linux, and
+keeps git's pager waiting. Fewer than 1% of real merges would start it five times or more.
+"""
 
 import json
 import os
@@ -394,6 +398,7 @@ def test_git_merges_when_pyvcs_is_gone_or_fails(tmp_path: Path, python: str) -> 
 
 @pytest.mark.slow
 def test_a_module_of_the_project_is_not_run(tmp_path: Path) -> None:
+    """Guard: The driver's Python runs with `-P`."""
     git = three_versions(tmp_path / "git", in_lines(1, 1), in_lines(1, 2), in_lines(3, 1))
     for name in ("json.py", "enum.py", "pyvcs.py"):
         (git.folder / name).write_text("raise SystemExit('a module of the project ran')")

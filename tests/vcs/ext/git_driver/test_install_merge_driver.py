@@ -327,6 +327,7 @@ def test_outside_of_git_it_is_told(tmp_path: Path) -> None:
 
 @pytest.mark.posix
 def test_linked_attributes_are_refused(git: GitHistory, tmp_path: Path) -> None:
+    """Guard: A `.gitattributes` that is a link is neither read nor written."""
     (tmp_path / "victim").write_text("mine\n")
     (git.folder / ".gitattributes").symlink_to("../victim")
     done = driver(git, "install-driver", check=False)

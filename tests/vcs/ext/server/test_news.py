@@ -132,6 +132,12 @@ def test_a_quiet_wait_ends_in_time_and_does_not_count_against_the_rate(site, mon
 
 
 def test_a_token_that_is_revoked_during_the_wait_gets_no_news(site, rooms, last) -> None:
+    """Guard: The token is checked again after the wait.
+
+    Not handled: One client can use up all connections on which watchers wait, so that the others
+    poll every few seconds. If you remove the ssh key of a watcher, its open connection still tells
+    it once that something has changed.
+    """
     client = Client(site, "/ada", last)
     wait_for_clients(rooms, 1)
     revoke_token(site.open("ada"), "user")

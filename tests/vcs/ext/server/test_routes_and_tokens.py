@@ -147,7 +147,14 @@ SERVERS = ["folder", "single", pytest.param("single bucket", marks=pytest.mark.s
 def test_no_route_responds_if_its_token_ends_after_the_admission(
     table: Table, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """That is also how a request sees another repository take the name."""
+    """That is also how a request sees another repository take the name.
+
+    Guard: The token is checked three times: before a route is chosen, under the lock, and before
+    the response.
+
+    Not handled: With `serve --all`, the time that a response takes may show that a name exists. A
+    change that is being written while one repository replaces another can land in the new one.
+    """
     site = table.site
     ada = site.open("ada")
     admit = Access.admit

@@ -1,4 +1,10 @@
-"""Several people type in one line of a live document, through a real server. Nobody deletes."""
+"""Several people type in one line of a live document, through a real server. Nobody deletes.
+
+The server combines keystrokes itself, because a merge sees only versions, and can't tell a typed
+digit from a new number. It doesn't check for words that nobody wrote, because that would stop
+people who only write side by side. It leaves numbers, removed selections and one-word values to the
+merge.
+"""
 
 from contextlib import ExitStack
 from dataclasses import dataclass

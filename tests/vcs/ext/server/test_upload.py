@@ -1,4 +1,8 @@
-"""A long push goes in parts: it resumes, and its parts give nobody more rights or more room."""
+"""A long push goes in parts: it resumes, and its parts give nobody more rights or more room.
+
+The price of parts is that the server needs room for a push twice, and keeps unchecked bytes for up
+to a week.
+"""
 
 import os
 import random
@@ -138,6 +142,7 @@ def test_parts_move_no_branch_that_their_token_may_not_move(
 
 @pytest.mark.slow
 def test_parts_belong_to_one_token_and_one_replica(there: Replica, url: str) -> None:
+    """Guard: The parts of a push belong to one token, and are never sent."""
     ada, bob = new_token(there, "ada"), new_token(there, "bob")
     assert put(url, ada, b"secret") == 200
     name = part_name(b"secret")

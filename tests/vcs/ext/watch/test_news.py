@@ -1,4 +1,8 @@
-"""A watcher rests until there is news, even after a mishap. A script stands in for ssh."""
+"""A watcher rests until there is news, even after a mishap. A script stands in for ssh.
+
+A watcher syncs with a folder remote once a minute, even if nothing seems new. Otherwise, a damaged
+file there would go unnoticed.
+"""
 
 import os
 import shutil

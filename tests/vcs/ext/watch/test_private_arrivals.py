@@ -1,4 +1,10 @@
-"""What only you can read in a watched folder arrives like that, and nothing else is closed."""
+"""What only you can read in a watched folder arrives like that, and nothing else is closed.
+
+Only the commits of a watched folder record which files are private. Elsewhere, people expect what
+git does, and we would lock out web servers and containers. It is a field of the commit, because git
+couldn't store a third file mode, and a rule in `.pyvcs.toml` would be missing in every existing
+repository.
+"""
 
 import os
 import subprocess

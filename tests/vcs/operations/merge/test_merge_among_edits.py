@@ -1,6 +1,9 @@
 """A merge that would write over what is in no commit stops before anything changed.
 
 What it does not touch stays. So it is with git's merges (t6431, t6436), renames among them.
+
+A conflict with an uncommitted edit gets a conflict file, too, unless you sync by hand. Otherwise,
+one edit would keep all your files out of date.
 """
 
 from pathlib import Path

@@ -21,6 +21,7 @@ def project(folder: Path, content: bytes = b"1\n") -> GitHistory:
 @pytest.mark.parametrize("suffix", ["", ".git"])
 @pytest.mark.parametrize("url", ["https://example.invalid/app", "git@example.invalid:app"])
 def test_no_folder_stands_in_for_a_url(tmp_path: Path, url: str, suffix: str) -> None:
+    """Guard: Only the text of an address decides whether it is a URL."""
     person = Terminal(tmp_path / "me")
     project(person.folder / (url + suffix), b"planted")
     real = project(tmp_path / "real", b"real")
@@ -43,6 +44,11 @@ def object_file(git: GitHistory, name: str) -> Path:
 def test_an_import_runs_no_fetch_command_of_a_folder(
     tmp_path: Path, url: str, setting: str
 ) -> None:
+    """Guard: Only `git upload-pack` reads the objects of a git folder that you clone.
+
+    Not handled: The folder can point to a repository of yours, through a `.git` file, a `commondir`
+    file or a symlink.
+    """
     git = project(tmp_path / "git")
     object_file(git, "HEAD:f").unlink()
     git.git("config", *setting.split())
@@ -68,6 +74,7 @@ def test_an_import_asks_git_only_for_hashes(tmp_path: Path, parent: bytes) -> No
 @pytest.mark.slow
 @pytest.mark.parametrize("content", [b"evil", b""])
 def test_an_object_under_another_hash_is_not_imported(tmp_path: Path, content: bytes) -> None:
+    """Guard: We verify the hashes of the objects that we import."""
     git = project(tmp_path / "git")
     shutil.move(object_file(git, git.put("blob", content)), object_file(git, "HEAD:f"))
     refused = Terminal(tmp_path).run("clone", git.folder.as_uri(), "new", check=False)
@@ -93,6 +100,11 @@ def author(folder: Path) -> Terminal:
 def test_an_export_runs_no_hook_that_a_commit_can_bring(
     tmp_path: Path, planted: str, target: str
 ) -> None:
+    """Guard: A push to a bare git repository inside a working tree needs `safe.directory`.
+
+    Not handled: If the target's `core.hooksPath` points into its working tree, a push runs hooks
+    that someone else committed.
+    """
     person = author(tmp_path / "me")
     GitHistory(tmp_path / "other").git("init", "--quiet", "--bare", f"../{planted}")
     hook = tmp_path / planted / "hooks/reference-transaction"
@@ -107,6 +119,7 @@ def test_an_export_runs_no_hook_that_a_commit_can_bring(
 
 @pytest.mark.parametrize("target", ["link", "link/", "../own-link"])
 def test_a_link_from_a_commit_does_not_redirect_an_export(tmp_path: Path, target: str) -> None:
+    """Guard: A push to a git repository refuses a symlink in a working tree."""
     person, public = author(tmp_path / "me"), tmp_path / "public"
     git = GitHistory(public)
     (person.folder / "link").symlink_to(public)

@@ -188,6 +188,9 @@ def test_a_refused_commit_can_be_amended(ann: Terminal, gil: Colleague) -> None:
 
 @pytest.mark.parametrize("command", ["clone", "sync", "push", "watch"])
 def test_a_path_never_means_git(ann: Terminal, command: str) -> None:
+    """Guard: A path means a git remote only with `file://`, and is checked like any push to a
+    folder.
+    """
     assert "file://" in ann.run(command, "../host.git", check=False).err
 
 
@@ -290,6 +293,7 @@ def test_no_mirror_keeps_what_you_remove(ann: Terminal, command: str) -> None:
 
 @pytest.mark.parametrize("is_shallow", [False, True])
 def test_a_host_cannot_claim_a_commit(ann: Terminal, gil: Colleague, is_shallow: bool) -> None:
+    """Guard: Each address has its own mirror, which must have the whole history."""
     gil.git("clone --bare --no-local ../host.git ../other.git")
     ann.run("switch", "-c", "topic")
     ann.commit("plan", {"plan": "sesame\n"})
@@ -307,6 +311,7 @@ def test_a_host_cannot_claim_a_commit(ann: Terminal, gil: Colleague, is_shallow:
 
 @pytest.mark.parametrize("is_merge", [False, True])
 def test_a_header_hides_no_change(ann: Terminal, gil: Colleague, is_merge: bool) -> None:
+    """Guard: We compute the merges that come from a git host again."""
     ann.run("switch", "-c", "topic")
     ann.commit("cake", {"cake": "plum\n"})
     if is_merge:
@@ -337,6 +342,12 @@ def test_a_branch_that_the_host_has_deleted_is_called_gone(ann: Terminal, gil: C
 
 
 def test_a_ref_that_we_cannot_take_is_skipped(ann: Terminal, gil: Colleague) -> None:
+    """Guard: We skip the unusual refs of a git host.
+
+    Not handled: A merged pull request with a tree that we can't import, such as 300 nested folders,
+    stops pulls and clones of that branch. The error shows the commit, which you have to drop with
+    git and a forced push.
+    """
     gil.git("switch -c side")
     gil.publish("bread", "rye\n")
     gil.git(f"update-index --add --cacheinfo 100644,$(git rev-parse :bread),{'d/' * 300}f")
@@ -471,6 +482,7 @@ def test_a_watcher_spares_the_host(ann: Terminal, gil: Colleague) -> None:
 
 
 def test_a_token_goes_only_to_its_server(ann: Terminal, gil: Colleague, tmp_path: Path) -> None:
+    """Guard: A token goes only to its own git host."""
     logins = set()
 
     class Handler(SimpleHTTPRequestHandler):
@@ -501,6 +513,7 @@ def test_a_token_goes_only_to_its_server(ann: Terminal, gil: Colleague, tmp_path
 
 
 def test_a_git_address_from_a_peer_is_never_used(ann: Terminal) -> None:
+    """Guard: Git addresses from peers are ignored."""
     ann.run("config", "gossip.learn", "https://*.example.org")
     addresses = ("https://a.example.org/notes", "https://a.example.org/notes.git")
     with Replica.open(ann.folder) as replica, Replica.init(ann.folder.parent / "peer") as peer:
@@ -864,6 +877,9 @@ def test_the_host_decides_which_branch_stays(ann: Terminal, gil: Colleague) -> N
 
 
 def test_gc_repacks_no_other_repository(ann: Terminal, gil: Colleague) -> None:
+    """Guard: `git repack` runs only in a repository that you trust, and skips a mirror that is a
+    symlink.
+    """
     (ann.folder / ".pyvcs/git-mirrors/link").symlink_to(gil.folder / ".git")
     ann.run("gc")
     assert not list(gil.folder.glob(".git/objects/pack/*"))

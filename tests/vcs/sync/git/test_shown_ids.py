@@ -1,4 +1,8 @@
-"""In a clone from git, messages show git's id of a commit, while your data keeps what you wrote."""
+"""In a clone from git, messages show git's id of a commit, while your data keeps what you wrote.
+
+cli/output.py replaces our ids in all text for people. If `Oid` chose the id, hooks and stored
+messages would depend on your remotes.
+"""
 
 import json
 import re

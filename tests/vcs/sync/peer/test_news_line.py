@@ -133,6 +133,7 @@ def test_a_hub_passes_on_a_summary_that_changes_during_a_wait(
 
 
 def test_a_reader_neither_gets_nor_gives_summaries(here, there, line_from) -> None:
+    """Guard: A client that may only read neither gets nor gives summaries."""
     fail_watcher(here)
     fail_watcher(there)
     line_from(here, READ_ONLY)

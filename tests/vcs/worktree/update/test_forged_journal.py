@@ -20,6 +20,7 @@ from support.people import commit, new_repository
     ],
 )
 def test_a_rollback_writes_only_into_the_working_tree(tmp_path: Path, path: str) -> None:
+    """Guard: Only paths of the working tree count in a journal."""
     replica = new_repository(tmp_path / "here")
     tree = replica.store.commit(commit(replica, {"a": "1"})).tree
     file = file_at(replica.store, tree, b"a")

@@ -91,7 +91,10 @@ def test_a_file_saved_at_the_last_moment_stays_and_so_do_all_others(
 def test_nothing_is_written_outside_through_a_new_symlink(
     repository: Replica, tmp_path: Path
 ) -> None:
-    """Law: No file that you receive is written outside the working tree."""
+    """Law: No file that you receive is written outside the working tree.
+
+    Guard: A checkout follows no link.
+    """
     write(tmp_path / "outside", {"b": "two", "c": "three"})
 
     def swap() -> None:

@@ -1,4 +1,8 @@
-"""What a stale save overwrites becomes a conflict. If it has no edit, only reads can tell."""
+"""What a stale save overwrites becomes a conflict. If it has no edit, only reads can tell.
+
+Access times only add what the content can't show, because any backup or search reads a file. We pin
+a file with a descriptor and not with a hard link, because `gzip` refuses a file with a second name.
+"""
 
 import json
 import os

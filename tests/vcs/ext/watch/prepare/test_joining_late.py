@@ -1,4 +1,9 @@
-"""What a folder may bring along when it joins the history of other machines."""
+"""What a folder may bring along when it joins the history of other machines.
+
+Machines without a hub join one that has a history. They could start in any order if they computed a
+common first commit from their list of addresses. But that commit would be a permanent part of the
+format, and would relate the repositories of any two people who type the same list.
+"""
 
 from contextlib import closing
 from pathlib import Path
