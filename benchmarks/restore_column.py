@@ -1,4 +1,10 @@
-"""Restore a damaged column of a large table, beside git and a script with the module `csv`."""
+"""Restore a damaged column of a large table, beside git and a script with the module `csv`.
+
+Every cell of the column has lost a leading zero, and a few cells of another column were edited.
+pyvcs has to guess the key. With `--spelling`, it also has to find the damage, and tell it from the
+edits. The script is told the key and the column, writes the whole table anew, and can't be undone.
+git restores the whole file, and so loses the edits.
+"""
 
 from pathlib import Path
 
@@ -21,21 +27,22 @@ def benchmark(folder: Path, scale: Scale) -> list[Row]:
         run(folder / program, program, "add", TABLE)
         run(folder / program, program, "commit", "-m", "add")
 
-    row = Row(f"restore a column in {count:,} rows of CSV")
+    column = Row(f"restore a column in {count:,} rows of CSV")
+    spelling = Row(f"`restore --spelling` in {count:,} rows of CSV")
 
-    def measure(program: str, clone: Path, *command: str | Path, expected: str) -> None:
+    def measure(row: Row, program: str, clone: Path, *command: str | Path, expected: str) -> None:
         (clone / TABLE).write_text(damaged)
         row.cpu_time_and_memory(program, clone, *command)
         check((clone / TABLE).read_text() == expected, f"{program} restored the table wrongly")
 
-    by_pointer = "pyvcs", "restore", TABLE, "--pointer", "/*/zip"
     by_script = *python_program("copy_column.py"), TABLE, "id", "zip"
-    for _ in scale.runs(3):
-        measure("pyvcs", folder / "pyvcs", *by_pointer, expected=repaired)
-        measure("csv-script", folder / "git", *by_script, expected=repaired)
-        # git can only restore the whole file, which loses the new prices.
-        measure("git", folder / "git", "git", "restore", TABLE, expected=committed)
-    return [row]
+    for row, options in ((column, ["--pointer", "/*/zip"]), (spelling, ["--spelling"])):
+        by_pyvcs = "pyvcs", "restore", TABLE, *options
+        for _ in scale.runs(3):
+            measure(row, "pyvcs", folder / "pyvcs", *by_pyvcs, expected=repaired)
+            measure(row, "csv-script", folder / "git", *by_script, expected=repaired)
+            measure(row, "git", folder / "git", "git", "restore", TABLE, expected=committed)
+    return [column, spelling]
 
 
 def _table(count: int, *, has_zeros: bool, edited: range) -> str:

@@ -12,6 +12,7 @@ from pathlib import Path
 import chart
 import commands
 import conflict_memory
+import data_rules
 import document_store
 import fleet
 import git_driver
@@ -32,6 +33,7 @@ import report
 import restore_column
 import servers
 import sync_conflict
+import value_history
 import web_backend
 import wide_records
 from measure import BenchmarkFailed, Row, Scale, run
@@ -42,11 +44,13 @@ BENCHMARKS = {
     "history": history.benchmark,
     "long_history": long_history.benchmark,
     "large_blame": large_blame.benchmark,
+    "value_history": value_history.benchmark,
     "git_driver": git_driver.benchmark,
     "git_host": git_host.benchmark,
     "large_documents": large_documents.benchmark,
     "large_table": large_table.benchmark,
     "restore_column": restore_column.benchmark,
+    "data_rules": data_rules.benchmark,
     "lock_conflict": lock_conflict.benchmark,
     "sync_conflict": sync_conflict.benchmark,
     "conflict_memory": conflict_memory.benchmark,
