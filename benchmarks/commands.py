@@ -1,4 +1,8 @@
-"""Everyday commands on a large working tree, beside git, Mercurial and dulwich."""
+"""Everyday commands on a large working tree, beside git, Mercurial and dulwich.
+
+Mercurial and dulwich come from PyPI, with compiled parts. Mercurial runs without its command server
+`chg`.
+"""
 
 import filecmp
 import shutil

@@ -1,6 +1,7 @@
 """A conflict in a large text file that both sides have edited in many commits, beside git.
 
-pyvcs reads the earlier versions to find out who wrote each side, and must not keep them all.
+pyvcs reads the earlier versions to find out who wrote each side, and must not keep them all. git
+reads only three versions. Each program runs once.
 """
 
 from pathlib import Path

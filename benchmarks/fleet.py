@@ -3,6 +3,15 @@
 Each machine is a home folder with `notes` in it. Those of pyvcs run `watch`, as
 docs/guides/watch.md describes. Without a hub, they connect to each other through real ssh. With a
 hub, each connects only to a `pyvcs serve` over HTTP.
+
+`watch` has its default settings. Syncthing waits for one second instead of its default ten, and its
+discovery, relays and web interface are off. Its hourly scan of all files is left out. It encrypts
+its connections, while the hub uses no TLS.
+
+The delay lasts until an edit has reached both other machines, and is the median of several edits.
+The CPU time is the sum for all machines. For pyvcs, it includes the hub, or else `ssh`, `sshd` and
+the `pyvcs serve` at the far end of each connection. An idle watcher doesn't sync, but waits for
+news on its connections, and renews them once in that time.
 """
 
 import shlex

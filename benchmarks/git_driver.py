@@ -1,4 +1,7 @@
-"""`git merge` with pyvcs as its merge driver, beside git alone."""
+"""`git merge` with pyvcs as its merge driver, beside git alone.
+
+git can merge these files by itself, so this shows what the driver costs.
+"""
 
 import json
 import shutil

@@ -1,4 +1,8 @@
-"""Clone a git repository, and push and pull single commits: beside git, and beside a pyvcs hub."""
+"""Clone a git repository, and push and pull single commits: beside git, and beside a pyvcs hub.
+
+The host and the hub are folders on this machine, and their work counts. pyvcs converts each commit,
+and keeps git's form of the history beside its own.
+"""
 
 import shutil
 from pathlib import Path

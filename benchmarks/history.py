@@ -1,4 +1,8 @@
-"""Clone and read a history that grew commit by commit, beside git."""
+"""Clone and read a history that grew commit by commit, beside git.
+
+git clones with `--no-local`, so that it verifies each object, as pyvcs does. Before `gc`, git has
+many loose objects. The space counts all of pyvcs's repository, and only the objects of git's.
+"""
 
 import shutil
 from pathlib import Path

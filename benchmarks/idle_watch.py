@@ -1,7 +1,8 @@
 """An idle `pyvcs watch` checks its folder remote: after a busy day, beside after a quiet day.
 
 With default settings, a watcher syncs with an unchanged folder once a minute. A small `--every`
-shortens the rest between two such syncs, so that we needn't wait for it.
+shortens the rest between two such syncs, so that we needn't wait for it. The CPU time of that rest
+also counts. The working tree has one file.
 """
 
 from pathlib import Path

@@ -3,6 +3,9 @@
 Each side changes the price of one in a hundred records, and at least one. Ours also appends a
 record, and theirs deletes the first. Loro has recorded these edits beforehand, which is not
 measured. The others have to find them.
+
+nbdime takes seconds to load. The warm row leaves out all loading of code, but still reads the three
+files.
 """
 
 import json

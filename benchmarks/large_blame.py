@@ -1,4 +1,9 @@
-"""Blame each line of a large JSON file and of a large table, beside git."""
+"""Blame each line of a large JSON file and of a large table, beside git.
+
+Most commits add, edit or delete up to five records, and every fiftieth edits a tenth of them. No
+commit sorts or reformats the file, which would take pyvcs longer. In the table, pyvcs also looks
+for rows that have moved.
+"""
 
 import json
 from collections.abc import Callable, Iterator

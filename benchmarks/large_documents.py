@@ -1,6 +1,8 @@
 """Merge large documents with a few edits.
 
-`git merge-file` only compares lines. `git-json-merge` parses the versions, as pyvcs does.
+The records are very regular. `git merge-file` only compares lines. `git-json-merge` parses all
+versions, as pyvcs does, but it formats the result anew, so only its value is checked. It is from
+https://github.com/jonatanpedersen/git-json-merge.
 """
 
 import json

@@ -1,4 +1,10 @@
-"""Merge a large CSV file, beside `git merge-file` and daff."""
+"""Merge a large CSV file, beside `git merge-file` and daff.
+
+Separate edits merge by lines. If they are in adjacent rows, git only reports conflicts, while pyvcs
+and daff merge them. daff (https://github.com/paulfitz/daff) does more work, because it compares
+cells. It is the Python version from PyPI, and runs only once. In the third row, the sides edit
+different cells of the same rows, and both programs are told the key.
+"""
 
 from collections.abc import Iterable
 from pathlib import Path

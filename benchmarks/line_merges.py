@@ -1,4 +1,7 @@
-"""Merge lines from Python with `diff3`, beside merge3. Each side edits one line in a hundred."""
+"""Merge lines from Python with `diff3`, beside merge3. Each side edits one line in a hundred.
+
+All lines are distinct. merge3 uses its default matcher, which is difflib's.
+"""
 
 from pathlib import Path
 from random import Random

@@ -1,4 +1,7 @@
-"""Merge a lock file with conflicts, look at the status, and take their side, beside git."""
+"""Merge a lock file with conflicts, look at the status, and take their side, beside git.
+
+git parses nothing, and takes their whole file. pyvcs takes only the values in conflict.
+"""
 
 import shutil
 from hashlib import sha256

@@ -1,4 +1,8 @@
-"""Writers that all commit at the same time and then sync with a hub, beside git."""
+"""Writers that all commit at the same time and then sync with a hub, beside git.
+
+Each writer changes its own document. git pulls, merges two heads and pushes; pyvcs merges the heads
+of all writers. Syncing with random peers costs more.
+"""
 
 import json
 from pathlib import Path

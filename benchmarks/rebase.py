@@ -1,4 +1,7 @@
-"""Rebase a branch of many small commits in a large working tree, beside git."""
+"""Rebase a branch of many small commits in a large working tree, beside git.
+
+Each commit edits one file, and main has changed another, so no contents have to be merged.
+"""
 
 from pathlib import Path
 

@@ -5,6 +5,10 @@ rclone go through a third folder, the stick, and start anew for each sync.
 
 Syncthing keeps running, so it is compared with a running `pyvcs watch`. The start of these daemons
 is not measured. Two watchers go through a stick, and two Syncthings talk to each other directly.
+
+The daemons of both folders count, from the change until it has arrived. Both programs wait for
+about a second after a change: that is the default of `watch`, while Syncthing's would be ten.
+rclone and Syncthing keep no history.
 """
 
 import time
@@ -84,7 +88,10 @@ def benchmark(folder: Path, scale: Scale) -> list[Row]:
 
 
 def watched_edit(folder: Path, scale: Scale) -> list[Row]:
-    """Measure single edits in a large folder, with a pause after each."""
+    """Measure single edits in a large folder, with a pause after each.
+
+    The daemons count until three seconds after the arrival.
+    """
     files = text_files(scale.size(20_000))
     cost = Row(f"a watched edit in 1 of {len(files):,} files")
     delay = Row(f"{cost.work}, elapsed time")

@@ -1,6 +1,9 @@
 """What reads and saves cost on three servers behind HAProxy, beside one server.
 
 The servers keep their repositories in MinIO, a real S3 server, which also counts their requests.
+There is no latency of a network. The CPU time leaves out MinIO and HAProxy, and the requests
+include health checks. All processes share one machine, so more servers bring no more cores. If
+three need no more CPU time than one, they don't repeat each other's work.
 """
 
 import os

@@ -1,4 +1,8 @@
-"""Sync a large YAML file in which both machines changed the same value, beside `git pull`."""
+"""Sync a large YAML file in which both machines changed the same value, beside `git pull`.
+
+The file is a list of nested records with quoted dates, and the remote is a folder. git only
+compares lines, while pyvcs parses the file.
+"""
 
 from pathlib import Path
 from random import Random

@@ -2,6 +2,15 @@
 
 An edit begins with the text of a request, which has the whole document, and ends with the text of
 the new version. Several users edit at once, so a request is based on an older version.
+
+The documents are a form, a dashboard with deep records, a drawing with many floats, and a catalog
+that has a key for each record. Only the drawing has rules. For each, pyvcs takes the edit with
+`merge_json` and a row in SQLite, with a `save` that has to merge, and with a plain `save`. A `save`
+includes `read_json`.
+
+jsonpatch finds the difference, and applies it to the latest version. It detects no conflicts, and
+addresses items by their index, so the edits here only append records. It does the same work for all
+three rows. All stores flush each edit, in /var/tmp.
 """
 
 import json

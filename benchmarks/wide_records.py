@@ -1,4 +1,9 @@
-"""Merge, blame and log a JSON file of wide, nested records without ids, beside git."""
+"""Merge, blame and log a JSON file of wide, nested records without ids, beside git.
+
+git only compares lines, and blames the value's line with `-L`. pyvcs has to recognize each record
+by its content. The blamed record is never edited. A commit that edits all records takes pyvcs much
+longer.
+"""
 
 import json
 import shutil
