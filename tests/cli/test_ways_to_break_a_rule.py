@@ -237,14 +237,24 @@ def test_a_sync_keeps_its_bad_merge_here(ann: Terminal, policy: str, way_out: st
     bob.run("sync")
 
 
-def test_a_push_keeps_the_bad_merge_here_too(ann: Terminal) -> None:
+@pytest.mark.parametrize("merging", ["sync", "pull"])
+def test_a_push_keeps_the_bad_merge_here_too(ann: Terminal, merging: str) -> None:
     bob = ann.at(ann.folder.parent / "bob")
     ann.commit("no blue", {"teams.csv": "id\nred\n"})
-    typed("remote set-url origin ../ann; sync", bob)
+    typed(f"remote set-url origin ../ann; {merging}", bob)
     assert "'blue'" in bob.run("push", check=False).err
     assert "dan" not in ann.run("cat", "main:members.json").out
     bob.run("push", "--no-verify")
     assert "dan" in ann.run("cat", "main:members.json").out
+
+
+def test_a_good_merge_is_not_blamed_for_a_violation_that_you_have_accepted(ann: Terminal) -> None:
+    bob = ann.at(ann.folder.parent / "bob")
+    ann.commit("notes", {"notes": "more\n"})
+    bob.write("teams.csv", "id\nred\n")
+    typed("remote set-url origin ../ann; sync --pull; commit --no-verify -am fewer", bob)
+    bob.run("sync")
+    assert "blue" not in ann.run("cat", "main:teams.csv").out
 
 
 def test_a_violation_that_the_remote_has_stops_no_sync(ann: Terminal) -> None:
