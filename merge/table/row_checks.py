@@ -1,7 +1,7 @@
 """Detect when merging a table without a key would break an invariant, such as unique ids.
 
 Each check stands alone, and looks only at values, never at the names of columns. Most run only if
-the lines conflict. docs/reference/wrong-merges.md has examples of what they miss.
+the lines conflict. docs/reference/limits.md has examples of what they miss.
 """
 
 import re

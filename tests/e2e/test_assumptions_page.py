@@ -1,4 +1,4 @@
-"""Each note and its rules in docs/reference/wrong-merges.md are true, and the help agrees."""
+"""Each note of a merge and its rules work as the help and docs/reference/merging.md say."""
 
 import json
 import re
@@ -12,8 +12,7 @@ from pyvcs.cli.commands.help import topic_text
 from pyvcs.merge.assumptions import AssumptionKind
 from support.page_examples import Example, examples_of, reference_page
 
-PAGE = reference_page("wrong-merges.md")
-[ON_THE_PAGE] = examples_of(PAGE).values()
+ON_THE_PAGE = examples_of(reference_page("merging.md"))["look-up-a-note"]
 EXAMPLES = {
     "both-sides-added-items": Example(ON_THE_PAGE.text + "The kind is `order-of-new-items`."),
     **examples_of(Path(__file__).with_name("assumption_examples.md").read_text(encoding="utf-8")),
@@ -38,17 +37,6 @@ def settings_tried(example: Example) -> set[str]:
 
 def test_each_kind_has_an_example() -> None:
     assert set(map(kind_of, EXAMPLES.values())) == set(get_args(AssumptionKind.__value__))
-
-
-def test_the_words_of_each_note_lead_to_its_rules_and_to_no_others() -> None:
-    _header, *rows = re.findall(r"^\| (.*?) \|.*?\|(.*?)\|(.*?)\|$", PAGE, re.MULTILINE)
-    with_a_note = [example for example in EXAMPLES.values() if example.message]
-    for (words, *rules), example in zip(rows, with_a_note, strict=True):
-        assert [each for each in with_a_note if words in each.message] == [example]
-        to_turn_off, to_conflict = (set(re.findall("`(.*?)`", cell)) for cell in rules)
-        tried = settings_tried(example)
-        assert to_turn_off == set(filter(is_confirming, tried))
-        assert to_conflict == tried - to_turn_off
 
 
 @pytest.mark.slow
@@ -86,7 +74,7 @@ def test_strict_makes_each_assumption_a_conflict(example: Example, tmp_path: Pat
     assert example.merge(tmp_path, rules).code == 1
 
 
-def test_the_help_gives_the_rules_of_the_page() -> None:
+def test_the_help_gives_the_rules_of_each_note() -> None:
     text = topic_text("merging") or ""
     _header, *rows, (_, *for_others) = re.findall(
         r"^  (\S.*?)  +(\S.*?)  +(\S.*)$", text, re.MULTILINE

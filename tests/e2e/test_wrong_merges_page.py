@@ -1,4 +1,4 @@
-"""The wrong merges that docs/reference/wrong-merges.md describes, and their remedies."""
+"""The wrong merges that docs/reference/limits.md describes, and their remedies."""
 
 import json
 from pathlib import Path
@@ -14,7 +14,6 @@ from support.page_examples import Example, reference_page
 from support.terminals.terminal import Terminal
 from support.terminals.transcripts import check
 
-PAGE = reference_page("wrong-merges.md")
 STRICT = """\
 version = 1
 
@@ -27,8 +26,8 @@ strict = true
 """
 
 
-def section(title: str) -> str:
-    return PAGE.split(f"# {title}\n")[1].partition("\n##")[0]
+def section(page: str, title: str) -> str:
+    return reference_page(page).split(f"# {title}\n")[1].partition("\n##")[0]
 
 
 def as_file(text: str) -> bytes:
@@ -91,7 +90,7 @@ def test_a_deleted_record_comes_back_unless_it_has_an_id() -> None:
 
 def test_the_rule_for_invoices_keeps_an_approval_from_another_amount(tmp_path: Path) -> None:
     terminal = Terminal(tmp_path)
-    [rules] = Example(section("Two changes don't fit together")).blocks("version", "toml")
+    rules = 'version = 1\n[[file]]\npath = "*.csv"\n[[file.place]]\npointer = "/*"\nwhole = true\n'
     terminal.write("rules.toml", rules)
     for name, row in (("invoices", "120,yes"), ("base", "120,no"), ("theirs", "1200,no")):
         terminal.write(f"{name}.csv", f"invoice,amount,approved\nr1,90,no\nr2,{row}\n")
@@ -190,7 +189,7 @@ def test_sentences_merge_where_lines_conflict(example: tuple[str, ...]) -> None:
 @pytest.mark.slow
 @pytest.mark.posix
 def test_a_rule_holds_back_the_member_of_a_deleted_team(tmp_path: Path) -> None:
-    ann, text = Terminal.init(tmp_path / "ann"), section("Check the result")
+    ann, text = Terminal.init(tmp_path / "ann"), section("rules.md", "Rules for data")
     [rules] = Example(text).blocks("version", "toml")
     teams, members = "id,name\nred,Red\n", "id,email,team\n1,ann@example.org,red\n"
     files = {".pyvcs.toml": rules, "teams.csv": teams + "blue,Blue\n", "members.csv": members}
@@ -216,7 +215,8 @@ def test_the_hook_holds_back_a_wrong_merge_that_strict_accepts(tmp_path: Path) -
     terminal.commit("tax", {"plans.json": '{"solo": {"price": 5, "tax": 1}}'})
 
     # The terminal sees what a hook prints only if a shell runs the command.
-    check(section("Run your own check").replace("sync -q", "sync -q 2>&1"), terminal)
+    text = section("hooks.md", "Test a merge before you publish it")
+    check(text.replace("sync -q", "sync -q 2>&1"), terminal)
     assert "tax" not in bob.run("show", "main:plans.json").out
 
     plans = json.loads(terminal.read("plans.json"))

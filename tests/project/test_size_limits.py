@@ -1,11 +1,11 @@
-"""The page about size limits has the numbers that the code has."""
+"""The table of size limits has the numbers that the code has."""
 
 from importlib import import_module
 from pathlib import Path
 
 import pytest
 
-PAGE = Path(__file__).parents[2] / "docs" / "reference" / "size-limits.md"
+PAGE = Path(__file__).parents[2] / "docs" / "reference" / "limits.md"
 UNITS = {"KiB": 2**10, "MiB": 2**20}
 
 CONSTANTS = {

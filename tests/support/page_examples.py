@@ -88,11 +88,3 @@ def examples_of(page: str) -> dict[str, Example]:
             title = section.partition("\n")[0].lower()
             examples[re.sub(r"[^\w -]", "", title).replace(" ", "-")] = Example(section)
     return examples
-
-
-def index_of(page: str) -> dict[str, str]:
-    """Return the words by which a page lists its messages, by the anchors that they link to."""
-    return {
-        anchor: words
-        for words, anchor in re.findall(r"^\| \[(.*?)\]\(#(.*?)\)", page, re.MULTILINE)
-    }

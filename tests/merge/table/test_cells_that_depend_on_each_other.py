@@ -1,4 +1,4 @@
-"""The wrong merges of cells that docs/reference/wrong-merges.md admits. `|` ends a line."""
+"""The wrong merges of cells that docs/reference/limits.md admits. `|` ends a line."""
 
 import pytest
 

@@ -263,7 +263,7 @@ def test_an_edit_follows_a_renamed_key_if_the_list_changes_its_length(others: st
 
 
 def test_a_role_that_lines_pass_on_is_reported_at_the_record_that_has_it() -> None:
-    """This wrong merge is a price that we accept, as git does: see wrong-merges.md."""
+    """This wrong merge is a price that we accept, as git does: see limits.md."""
 
     def users(name: str, key: str, role: str) -> str:
         return f"- name: {name}\n  {key}:\n    level: 1\n    role: {role}\n- name: bob\n"

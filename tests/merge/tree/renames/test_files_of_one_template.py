@@ -59,7 +59,7 @@ def test_an_edit_conflicts_if_two_folders_may_have_moved_either_way(size: int) -
 def test_an_edit_conflicts_if_many_files_may_have_been_renumbered(
     first: int, more: int, size: int
 ) -> None:
-    """Fewer files are paired by their similarity, as in git. See wrong-merges.md."""
+    """Fewer files are paired by their similarity, as in git. See limits.md."""
     base = services(OLD, numbered(range(size)))
     ours = services(NEW, numbered(range(first, size + more)))
     assert follow_edit(base, ours, OLD.format("s7")) == "conflict"
