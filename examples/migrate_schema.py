@@ -3,6 +3,9 @@
 Call `migrate` once on the server, and on each device between its pull and its push. Let the
 server's check refuse the old schema, so that an old app keeps its commits until you upgrade it.
 
+Look for the old field to find the records that need migrating. A version number in the record would
+still show the new schema after a late edit has brought the old field back.
+
 When two devices have changed the same value, the conflict stays open, and the record keeps both
 fields. Let a person resolve it, and migrate again.
 

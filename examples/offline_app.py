@@ -4,8 +4,8 @@
 
 It needs the extra `server`, FastAPI and pydantic. The server and two tablets run in this one
 process, and talk over HTTP. Each has a repository in FOLDER, which must be new or empty.
-docs/guides/offline.md says how to migrate such records, and how to restore the server from a
-backup.
+migrate_schema.py shows how to migrate such records, and docs/guides/repair.md how to restore the
+server from a backup.
 """
 
 import socket

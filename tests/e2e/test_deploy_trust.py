@@ -1,4 +1,4 @@
-"""The defences of the guides to deploying: the script that checks signatures, and the ssh key."""
+"""The defences of the guide to deploying: the script that checks signatures, and the ssh key."""
 
 import re
 import subprocess
@@ -23,14 +23,14 @@ from support.terminals.terminal import Done, Terminal
 pytestmark = [pytest.mark.slow, pytest.mark.posix, pytest.mark.needs("ssh-keygen", "git")]
 
 DEPLOY = (ROOT / "docs/guides/deploy.md").read_text(encoding="utf-8")
-GUIDE = (ROOT / "docs/guides/signed-deploys.md").read_text(encoding="utf-8")
 SCRIPT = (ROOT / "examples/update-nginx").read_text(encoding="utf-8")
-SET_UP, CHOOSE = re.findall(r"```sh\n(.*?)```", GUIDE, re.DOTALL)
+SET_UP, CHOOSE = (re.sub("(?m)^# +", "", it) for it in re.findall(r"(?m)(?:^# {5}.*\n)+", SCRIPT))
+"""The indented commands of the script's usage text."""
 QUIET = Done(0, "", "")
 
 
 class Site:
-    """Ada signs, and a server follows the guide. Eve can write to the remote, under Ada's name."""
+    """Ada signs, and a server runs the script. Eve can write to the remote, under Ada's name."""
 
     def __init__(self, top: Path, kind: str) -> None:
         self.top, self.kind = top, kind
@@ -50,7 +50,7 @@ class Site:
         assert self.choose(oid_of(self.ada)).code == 0
 
     def follow(self, script: str) -> Done:
-        """Run commands of the guide on the server. A reload only notes what it would load."""
+        """Run commands of the example on the server. A reload only notes what it would load."""
         for shown, real in {
             "/usr/sbin/nginx -qt": "test ! -e ../broken",
             'kill -HUP "$(cat /run/nginx.pid)"': "cat door >> ../loaded",
@@ -336,7 +336,7 @@ def test_the_check_by_hand_shows_what_hides_in_a_conflict_file(folder_site: Site
     content = conflict.read_text()
     eve.run("merge", "--abort")
     site.ada.commit("routine", {conflict.name: content})
-    [check] = re.findall("`pyvcs (diff.*?)`", GUIDE)
+    [check] = re.findall("`pyvcs (diff.*?)`", SCRIPT)
     check = check.replace("OLD", str(oid_of(site.server))).replace("ID", str(oid_of(site.ada)))
     assert "+wide open" in site.ada.run(*check.split()).out
 

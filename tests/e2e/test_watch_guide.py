@@ -1,4 +1,4 @@
-"""The guide to watching shows what a watcher prints, and its reference what counts as a secret."""
+"""The guide to watching shows what a watcher prints, and what it holds back."""
 
 import re
 import subprocess
@@ -6,7 +6,6 @@ from pathlib import Path
 
 import pytest
 
-from pyvcs.worktree import credentials, unwanted_files
 from pyvcs.worktree.unwanted_files import is_secret
 from support.project_files import ROOT
 from support.terminals.terminal import Terminal
@@ -14,20 +13,12 @@ from support.terminals.transcripts import check, matches, steps
 from support.waiting import wait_until
 
 PAGE = (ROOT / "docs/guides/watch.md").read_text(encoding="utf-8")
-REFERENCE = (ROOT / "docs/reference/watcher.md").read_text(encoding="utf-8")
 NOTES = {"soup.md": "Leeks, potatoes and cream.\n", "todo.md": "Buy milk. Call Ann.\n"}
 TIME_OR_ID = re.compile(r"\d{4}-\d\d-\d\d[T ][\d:]{8}Z?|\b[0-9a-f]{12}\b")
 
 
-def section(heading, page=PAGE):
-    return page.partition(f"# {heading}\n")[2].partition("\n## ")[0]
-
-
-def table(heading):
-    """Return the table below a heading of the reference, from its first column to its second."""
-    text = section(heading, REFERENCE)
-    _header, _rule, *rows = re.search(r"(?m)(^\|.*\n)+", text)[0].splitlines()
-    return dict(row.strip("| ").split(" | ") for row in rows)
+def section(heading):
+    return PAGE.partition(f"# {heading}\n")[2].partition("\n## ")[0]
 
 
 def spans(text):
@@ -99,47 +90,10 @@ def test_a_deleted_note_and_an_old_version_come_back_on_all_machines(laptop, tmp
     assert {name: desktop.read(name) for name in NOTES} == NOTES
 
 
-def test_the_names_of_secrets_are_those_of_the_code():
-    listed = {
-        what: [span.encode() for span in spans(cell)]
-        for what, cell in table("Files that count as secrets").items()
-    }
-    env, variant, *templates = listed.pop("the start of the name")
-    assert is_secret(env, b"")
-    assert is_secret(variant, b"")
-    for name in listed.pop("the name and the content"):
-        assert is_secret(name, b"password=hunter2")
-        assert not is_secret(name, b"port=80")
-    vendors = table("Files that count as secrets")["a token in the content"].partition(" of ")[2]
-    assert re.split(", | or ", vendors) == list(credentials._TOKENS)
-    assert set(templates) == set(unwanted_files._TEMPLATES)
-    assert {what: set(names) for what, names in listed.items()} == {
-        "the whole name": unwanted_files._NAMES,
-        "the ending": set(unwanted_files._ENDINGS),
-        "the ending and the content": set(unwanted_files._KEY_ENDINGS),
-        "the content": set(),
-        "the whole content": set(),
-        "a token in the content": set(),
-    }
-
-
-def test_the_formats_of_keys_are_those_of_the_code():
-    starts = {
-        "PEM": "-----BEGIN PRIVATE KEY-----\n",
-        "OpenSSH": "-----BEGIN OPENSSH PRIVATE KEY-----\n",
-        "PGP": "-----BEGIN PGP PRIVATE KEY BLOCK-----\n\n",
-        "OpenVPN": "-----BEGIN OpenVPN Static key V1-----\n",
-        "PuTTY": "PuTTY-User-Key-File-3: ssh-ed25519\nEncryption: none\n",
-        "minisign": "untrusted comment: minisign encrypted secret key\n",
-        "signify": "untrusted comment: signify secret key\n",
-        "age": "AGE-SECRET-KEY-1",
-    }
-    listed = table("Files that count as secrets")["the content"].partition("format of ")[2]
-    assert re.split(", | or ", listed) == list(starts)
-    keys = [start.encode() + b"A" * 64 for start in starts.values()]
-    assert all(is_secret(b"note.md", key) for key in keys)
-    for pattern in unwanted_files._KEYS:
-        assert any(re.search(pattern, key) for key in keys), f"the page lacks {pattern}"
+def test_the_names_on_the_page_count_as_secrets():
+    names = spans(section("Files that count as secrets").partition("\n### ")[0])
+    assert names
+    assert [name for name in names if not is_secret(name.encode(), b"")] == []
 
 
 @pytest.mark.slow

@@ -45,6 +45,8 @@ def commit_by_name(person: Terminal, name: str, content: str) -> None:
         ("ta", f"#\n-----BEGIN OpenVPN Static key V1-----\n{BODY}\n"),
         ("ssh2", f'---- BEGIN SSH2 ENCRYPTED PRIVATE KEY ----\nComment: "ann"\n{BODY}\n'),
         ("minisign", f"untrusted comment: minisign encrypted secret key\n{BODY}\n"),
+        ("signify", f"untrusted comment: signify secret key\n{BODY}\n"),
+        ("pgp.asc", f"-----BEGIN PGP PRIVATE KEY BLOCK-----\n\n{BODY}\n"),
         ("master.key", "0123abcd\n"),
         ("notepad.key", "\ufeff0123abcd\r\n"),
         ("mongo.key", f"{BODY}\n{BODY}\n"),
