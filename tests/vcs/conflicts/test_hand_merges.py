@@ -101,6 +101,27 @@ def test_no_other_command_drops_or_commits_it(
     assert not file.exists() or b"both days" not in file.read_bytes()
 
 
+@pytest.mark.parametrize("remedy", ["resolve", "restore"])
+def test_it_stops_no_other_file_once_the_conflict_is_resolved_elsewhere(
+    tmp_path: Path, remedy: str
+) -> None:
+    ann = in_conflict(tmp_path)
+    ben = ann.at(tmp_path / "ben")
+    ben.run("merge", check=False)
+    ben.run("resolve", "plan", "--side", "2")
+    ben.commit("resolve", {"news": "rain\n"})
+    file = edit(ann)
+    watch = "watch", "--once", "--every=0.01", "../ben"
+    ann.run(*watch, check=False)
+    assert ann.read("news") == "rain\n"
+    ann.run("restore", "plan", check=False)
+    assert b"both days" in file.read_bytes()
+    ann.run(remedy, file.name)
+    ann.run(*watch, check=False)
+    assert ("both days" in ann.run("conflicts", check=False).out) == (remedy == "resolve")
+    assert (ann.read("plan") == ben.read("plan")) or remedy == "resolve"
+
+
 def test_a_conflict_file_that_a_reset_leaves_is_no_edit(tmp_path: Path) -> None:
     ann = in_conflict(tmp_path)
     cy = ann.at(tmp_path / "cy")

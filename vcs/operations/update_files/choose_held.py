@@ -13,6 +13,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 from pyvcs.errors import ChangedWhileRead, PathUnknown
+from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import Difference, File
 from pyvcs.queries.worktree_scan import WorktreeScan
@@ -115,10 +116,10 @@ class HeldPathPlanner:
         """Return whether a file that blocks the checkout would still do so after the next commit.
 
         Only such files are held at their old version. An ordinary edit should be committed instead,
-        which is impossible while its file is held.
+        which is impossible while its file is held. No commit takes an edited conflict file.
         """
         is_untracked = self._cache.get(path) is None
-        if is_untracked or path in self._held_before:
+        if is_untracked or path in self._held_before or parse_conflict_name(path):
             return True
         is_ignored = is_ignored_edit(self._worktree, worktree_ignore(self._worktree), path)
         return is_ignored or file_has_markers(self._worktree, path)
