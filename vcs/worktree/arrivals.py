@@ -6,8 +6,7 @@ Idea.        An editor may still show a file as it was before a sync. So each up
              what has arrived in a conflict.
 Invariant.   An arrival counts until a commit changes its file other than by appending to it, or
              until pyvcs is told to undo it. It is recorded before the refs change.
-Not handled. A file that you have both appended to and renamed, in commits after its arrival. An
-             uncommitted rename, if the save is no longer similar to the committed file.
+Not handled. A rename that comes with so large an edit that it looks like a deletion and a new file.
 
 The record is the file `unread`, a cache. It has a text for each `Arrival`, with the ids of blobs.
 """
@@ -15,8 +14,7 @@ The record is the file `unread`, a cache. It has a text for each `Arrival`, with
 import os
 from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import suppress
-from functools import cached_property
-from itertools import zip_longest
+from itertools import pairwise
 from typing import Any, NamedTuple
 
 from pyvcs.errors import PyvcsError
@@ -26,7 +24,7 @@ from pyvcs.merge.file_format import MAX_MERGE_BYTES
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import OID_BYTES, Oid
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.store.tree_files import File
+from pyvcs.objects.store.tree_files import Changes, File
 from pyvcs.refs.operation_log import FileChanges
 from pyvcs.refs.ref import Refs
 from pyvcs.state.state_file import StateFile
@@ -47,6 +45,9 @@ _DELETED = Oid(bytes(OID_BYTES))
 
 type Save = WorktreeEntry | File | bytes | None
 """A file of a commit: on disk, in the store or in memory. None is a deletion."""
+
+type IsUnread = Callable[[bytes, str], bool]
+"""Whether no program has read the version with a hex id at a path. No save is an edit of that."""
 
 
 class Arrival(NamedTuple):
@@ -104,13 +105,12 @@ class Arrivals:
     def stale_saves(
         self,
         saves: Mapping[bytes, Save],
-        renames: Callable[[], Mapping[bytes, bytes]] = dict,
-        is_unread: Callable[[bytes, str], bool] = lambda _path, _version: False,
+        renames: Callable[[], Mapping[bytes, bytes]],
+        is_unread: IsUnread = lambda _path, _version: False,
     ) -> dict[bytes, Overwritten]:
         """Return what the stale ones among the files of a commit have overwritten.
 
-        `renames` returns their old paths by new path. If a version `is_unread`, no save
-        can be an edit of it, whatever it contains. To resolve a conflict is never a stale save.
+        `renames` returns their old paths by new path. To resolve a conflict is never a stale save.
         """
         if not self._record:
             return {}
@@ -124,39 +124,30 @@ class Arrivals:
                     found[path] = overwritten
         return found
 
-    def _overwritten(
-        self, path: bytes, save: Save, is_unread: Callable[[bytes, str], bool]
-    ) -> Overwritten | None:
+    def _overwritten(self, path: bytes, save: Save, is_unread: IsUnread) -> Overwritten | None:
         head = self._oid_in(self._refs, path)
-        if head is None:
+        if head is None or not (arrivals := self._current(path, head)):
             return None
-        name, arrivals = self._find(path, head)
-        is_merge = isinstance(save, File) and [it.version for it in arrivals[1:]] == [save.oid]
-        for arrival, later in zip_longest(arrivals, arrivals[1:]):
-            # HEAD stands for several arrivals, or for one and what was appended to it. It is only
-            # the second choice, because another machine's stale save may have changed it too.
-            is_only_loss = is_merge if later else head == arrival.committed
-            version = arrival.version if is_only_loss else head
-            # An earlier arrival has met the save that the next one was merged with.
-            saves = [File(Mode.FILE, later.olds[0]), save] if later else [save]
-            arrived = arrival.version if later else version
-            olds = [old for old in arrival.olds if old != arrived and self._store.has(old)]
-            if is_unread(name, str(arrival.version)):
-                seen = [old for old in olds if not is_unread(name, str(old))]
-                return Overwritten(self._nearest(seen, saves[0]), version)
-            if base := self._old_copy(path, olds, arrived, saves):
-                return Overwritten(base, version)
-        return None
+        for arrival, later in pairwise(arrivals):
+            # The save that has met this arrival is the one that the next was merged with.
+            saves = [File(Mode.FILE, later.olds[0]), save]
+            if lost := self._compare(path, arrival, arrival.version, saves, is_unread):
+                # HEAD also has the later arrivals, which a second save may lack. It is only the
+                # second choice, because another machine's stale save may have changed it.
+                is_one_save = isinstance(save, File) and save.oid == later.version
+                return lost if is_one_save and len(arrivals) == 2 else lost._replace(version=head)
+        last = arrivals[-1]
+        has_appended = head != last.committed
+        return self._compare(path, last, head if has_appended else last.version, [save], is_unread)
 
-    def _nearest(self, olds: Sequence[Oid], save: Save) -> Oid | None:
-        if len(olds) < 2:
-            return olds[0] if olds else None
-        return olds[nearest_version(list(map(self._text, olds)), self._content(save))]
-
-    def _old_copy(
-        self, path: bytes, olds: Sequence[Oid], arrived: Oid, saves: Sequence[Save]
-    ) -> Oid | None:
-        """Return what the first of the `saves` was made from, unless another has repaired it."""
+    def _compare(
+        self, path: bytes, arrival: Arrival, arrived: Oid, saves: list[Save], is_unread: IsUnread
+    ) -> Overwritten | None:
+        """Return what the first of the `saves` has overwritten, unless another has repaired it."""
+        olds = [old for old in arrival.olds if old != arrived and self._store.has(old)]
+        if is_unread(path, str(arrival.version)):
+            seen = [old for old in olds if not is_unread(path, str(old))]
+            return Overwritten(self._nearest(seen, saves[0]), arrived)
         if not olds or not (after := self._text(arrived)):
             return None
         before = list(map(self._text, olds))
@@ -165,7 +156,12 @@ class Arrivals:
         if index is None:
             return None
         is_lost = all(undoes_a_line(old=before[index], arrived=after, save=it) for it in others)
-        return olds[index] if is_lost else None
+        return Overwritten(olds[index], arrived) if is_lost else None
+
+    def _nearest(self, olds: Sequence[Oid], save: Save) -> Oid | None:
+        if len(olds) < 2:
+            return olds[0] if olds else None
+        return olds[nearest_version(list(map(self._text, olds)), self._content(save))]
 
     def has_replaced(self, old: WorktreeEntry, new: WorktreeEntry) -> bool:
         """Return whether updates have turned `old` into `new`. We know only the size of `old`."""
@@ -191,12 +187,14 @@ class Arrivals:
             old, version = _oid_of(changed[source][0]), _oid_of(after)
             old_name, new_name = old_names.get(source, source), new_names.get(path, path)
             head = self._oid_in(self._refs, old_name) if source in edited else old
-            earlier = self._find(old_name, head)[1] if head and old else []
-            if not earlier and (old == version or not (old or has_watcher or self._of(path))):
+            earlier = self._current(old_name, head) if head and old else []
+            deletion = [] if old else self._of(path)[-1:]  # An editor may still have that file.
+            is_guarded = old != version and (old or deletion or has_watcher)
+            if not (earlier or is_guarded):
                 continue
-            olds = [old] if old else [oid for gone in self._of(path)[-1:] for oid in gone.olds]
+            olds = [old] if old else [oid for each in deletion for oid in each.olds]
             if old and earlier and (old == head or self._extends(old, earlier[-1])):
-                olds = [*earlier.pop().olds, old]
+                olds = [*earlier.pop().olds, old]  # With no save in between, both count as one.
                 del olds[1 : 1 - MAX_OLD_VERSIONS]
             version = version or _DELETED
             committed = self._oid_in(new, new_name) if source in edited else None
@@ -206,16 +204,21 @@ class Arrivals:
         rows = {name: rows[path] for path, name in new_names.items() if path in rows} | rows
         self._save(rows, without=changed)
 
-    def _committed_names(
-        self, refs: Refs, files: Mapping[bytes, File | None]
-    ) -> dict[bytes, bytes]:
-        """Return the path in `refs` of those edited files whose rename is not committed."""
+    def _committed_names(self, refs: Refs, files: Changes) -> dict[bytes, bytes]:
+        """Return the path in `refs` of those `files` that you have renamed since."""
         bases = {it: base_file(self._store, refs.position.commit, refs.held, it) for it in files}
         deleted = {path: base for path, base in bases.items() if base and not files[path]}
         added = {path: file for path, file in files.items() if file and not bases[path]}
         if not (deleted and added):
             return {}
         return detect_renames(self._store, deleted, added)
+
+    def record_renamed(self, files: Changes) -> None:
+        """Follow the renames among the `files` of a commit. The old paths stay, for `undo`."""
+        if any(path in self._record and not file for path, file in files.items()):
+            with suppress(PyvcsError, OSError):  # The record is a cache, and stops no commit.
+                names = self._committed_names(self._refs, files).items()
+                self._save({new: self._of(old) for new, old in names if old in self._record}, ())
 
     def record_replaced(self, changed: FileChanges) -> None:
         """Forget the arrivals that a command has undone, as `revert` or `switch` does."""
@@ -224,11 +227,9 @@ class Arrivals:
 
     def forget(self, paths: Collection[bytes]) -> None:
         """Let the next save of these files count as an ordinary edit."""
-        heads = ((path, self._oid_in(self._refs, path)) for path in paths)
-        names = {self._find(path, head)[0] for path, head in heads if head}
-        self._save({}, without={*paths, *names})
+        self._save({}, without=paths)
 
-    def _save(self, arrivals: Mapping[bytes, list[Arrival]], *, without: Collection[bytes]) -> None:
+    def _save(self, arrivals: Mapping[bytes, list[Arrival]], without: Collection[bytes]) -> None:
         rows = {
             path: [" ".join(map(str, (it.version, it.committed, *it.olds))) for it in row]
             for path, row in arrivals.items()
@@ -280,26 +281,11 @@ class Arrivals:
             if last.version in (written, _DELETED) or not last.olds:
                 return written == last.version
             with suppress(PyvcsError):
-                *olds, arrived, save = texts = list(
-                    map(self._text, (*last.olds, last.version, written))
-                )
+                texts = list(map(self._text, (*last.olds, last.version, written)))
+                *olds, arrived, save = texts
                 undoes = (undoes_a_line(old=old, arrived=arrived, save=save) for old in olds)
                 return all(texts) and not any(undoes)
         return False
-
-    def _find(self, path: bytes, head: Oid) -> tuple[bytes, list[Arrival]]:
-        """Return a file's current arrivals, after their path. You may have renamed it since."""
-        if arrivals := self._current(path, head):
-            return path, arrivals
-        former = self._former_names.get(str(head))
-        if former and self._worktree.is_free(former):
-            return former, self._current(former, head)
-        return path, []
-
-    @cached_property
-    def _former_names(self) -> dict[str, bytes]:
-        """The path of each version, to find it after you have renamed the file."""
-        return {versions[0]: path for path, versions in versions_in(self._record).items()}
 
     def _oid_in(self, refs: Refs, path: bytes) -> Oid | None:
         return _oid_of(base_file(self._store, refs.position.commit, refs.held, path))

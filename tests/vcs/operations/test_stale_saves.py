@@ -59,6 +59,8 @@ def test_the_hints_show_the_loss_and_confirm_it(bob: Terminal, line: str) -> Non
         "mv *.csv new.csv",
         "pyvcs mv 'my orders.csv' new.csv",
         "pyvcs mv *.csv new.csv && pyvcs commit -m x",
+        "mv *.csv new.csv && echo F6,rice,6 >> new.csv && pyvcs commit -Am x",
+        "mv *.csv a && pyvcs commit -Am x && echo F >> a && mv a new.csv && pyvcs commit -Am y",
     ],
 )
 def test_a_renamed_file_is_stopped_and_confirmed_under_its_new_name(
@@ -77,6 +79,26 @@ def test_a_stash_confirms_nothing(bob: Terminal) -> None:
     bob.run("pull")
     bob.write("my orders.csv", STALE)
     assert is_stopped(bob, "pyvcs stash && pyvcs stash pop && pyvcs commit -am edit")
+
+
+@pytest.mark.parametrize(
+    "line", ["stash && pyvcs pull && pyvcs stash pop", "switch --merge -c next origin/main"]
+)
+def test_an_old_copy_is_confirmed_before_it_moves_to_another_commit(
+    bob: Terminal, line: str
+) -> None:
+    bob.run("pull")
+    bob.at(bob.folder.parent / "ann").commit(
+        "dill", {"my orders.csv": ARRIVED.replace("mint", "x")}
+    )
+    bob.run("fetch")
+    bob.write("my orders.csv", STALE)
+    line = f"pyvcs {line} && pyvcs commit -am edit"
+    stopped = bob.type_line(line)
+    assert "old copy" in stopped.err
+    bob.type_line(stopped.err.split("`")[3])
+    assert bob.type_line(line).code == 0
+    assert bob.run("cat", "HEAD:my orders.csv").out == STALE.replace("mint", "x")
 
 
 def test_you_may_restore_a_version_between_two_arrivals(bob: Terminal) -> None:

@@ -10,9 +10,9 @@ from pyvcs.conflicts.open_conflicts import (
 )
 from pyvcs.errors import Refused
 from pyvcs.merge.conflicts.names import moved_conflict_path, parse_conflict_name, subject_of
-from pyvcs.objects.store.tree_files import Changes, File, commit_differences
+from pyvcs.objects.store.tree_files import Changes, File
 from pyvcs.paths.path_text import path_argument, some_paths
-from pyvcs.queries.renames import renames_among, uncommitted_renames
+from pyvcs.queries.renames import uncommitted_renames
 from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.refs.stage import staged_files
 from pyvcs.replica import Replica
@@ -49,16 +49,13 @@ def warn_of_secrets(replica: Replica, scan: WorktreeScan, changes: list[ChangedF
 def ignored_additions(replica: Replica, files: Iterable[bytes]) -> set[bytes]:
     """Return those `files` that are not committed, and that you mean to ignore.
 
-    Unlike a scan, this follows an ignore file that is a symlink. A staged move doesn't count.
+    Unlike a scan, this follows an ignore file that is a symlink.
     """
-    store, refs, worktree = replica.store, replica.refs, replica.worktree
+    store, head, worktree = replica.store, replica.refs.position.commit, replica.worktree
     ignore = Ignore(
         lambda path: content_or_empty(worktree.absolute(path)), lambda: local_excludes(worktree)
     )
     ignored = ignore.ignored_files(files)
-    if ignored and refs.stage:
-        ignored -= renames_among(store, commit_differences(store, *refs.stage)).keys()
-    head = refs.position.commit
     return {path for path in ignored if not base_file(store, head, {}, subject_of(path))}
 
 
@@ -79,14 +76,19 @@ def check_no_markers_left(replica: Replica, contents: Contents, worktree: Worktr
             check_no_markers_on_disk(replica, worktree, content)
 
 
-def check_not_stale(replica: Replica, contents: Contents, confirmed: Collection[bytes]) -> None:
-    """Raise Refused if a file looks as if it was saved from a copy that lacks what has arrived."""
+def check_not_stale(
+    replica: Replica, contents: Contents, outcome: str, confirmed: Collection[bytes] = ()
+) -> None:
+    """Raise Refused if a file looks as if it was saved from a copy that lacks what has arrived.
+
+    Call this before edits leave the checked out commit, for nothing can tell afterwards.
+    """
     stale = _stale_saves(replica, contents)
     if paths := sorted(stale.keys() - confirmed):
         names = " ".join(map(path_argument, paths))
         shown = " ".join(map(path_argument, sorted({*paths, *(stale[path] for path in paths)})))
         raise Refused(
-            f"nothing was committed, because {_lacks_arrival(paths)}",
+            f"{outcome}, because {_lacks_arrival(paths)}",
             hint=f"`pyvcs diff HEAD -- {shown}` shows what you would undo; put that back,"
             f" or run `pyvcs add {names}` if you mean to drop it",
             python='put these changes back, or drop them with `paths=[".", PATH]`',

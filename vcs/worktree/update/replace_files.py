@@ -226,6 +226,14 @@ class FileWriter:
         )
         self._stage_all([file for file in replacements if not self._can_move(file)], progress)
 
+    def temporary_files(self, files: Iterable[Replacement]) -> dict[tuple[bytes, str], bytes]:
+        """Return the absolute paths of the files that `stage` has written, by path and hex id."""
+        return {
+            (path, str(after.oid)): self._worktree.absolute(self._staged[path])
+            for path, _, _, after in files
+            if after and path in self._staged
+        }
+
     def _can_move(self, file: Replacement) -> bool:
         """Return whether an old file can be renamed to this one before any other has changed."""
         source, worktree = self._sources.get(file.path), self._worktree

@@ -58,6 +58,9 @@ from pyvcs.worktree.worktree import FileStat, Worktree, entry_of_stat, file_mode
 from pyvcs.worktree.writers import Writers
 lazy from pyvcs.worktree.update.check_edits import failed_check_warnings
 
+type OnStaged = Callable[[Mapping[tuple[bytes, str], bytes]], None]
+"""Gets the temporary file of each path and hex id that an update is about to put in place."""
+
 
 class WorktreeUpdater:
     """Applies the plans of its `planner` to one working tree, completely or not at all.
@@ -75,6 +78,7 @@ class WorktreeUpdater:
         log: Callable[[], Iterable[LoggedOperation]],
         progress: Progress,
         warn: Warn,
+        on_staged: OnStaged | None,
     ) -> None:
         self.planner = UpdatePlanner(store, worktree, stat_cache, history, log)
         self._store = store
@@ -83,6 +87,7 @@ class WorktreeUpdater:
         self._refs = refs
         self._progress = progress
         self._warn = warn
+        self._on_staged = on_staged
         self._published_ns = 0  # when other programs could first see the new files
 
     @contextmanager
@@ -205,6 +210,8 @@ class WorktreeUpdater:
             return
         with writer:
             writer.stage(plan.replacements, updated, self._progress)
+            if self._on_staged:
+                self._on_staged(writer.temporary_files(plan.replacements))
             write_journal(
                 self._store, self._worktree, plan.replacements, last_operation, plan.carried
             )

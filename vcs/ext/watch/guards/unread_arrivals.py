@@ -4,16 +4,16 @@ Idea.        To edit what has arrived, a program must first read the file (workt
              none has, any save is stale. Many editors save by renaming a new file over the old
              one, so we *pin* each arrived file: a descriptor keeps its access time in reach.
 Cost.        One descriptor for each unread file, and one `fstat` for each in every round.
-Not handled. A read by any other program, even a backup, counts. So does a save by rename before we
-             have pinned the file.
+Not handled. A read by any other program, even a backup, counts. So does a save by rename while
+             no watcher runs, or before we have seen a file that another process has written.
 """
 
 import os
 import sys
 import threading
 import weakref
-from collections.abc import Collection
-from contextlib import suppress
+from collections.abc import Collection, Iterator, Mapping
+from contextlib import contextmanager, suppress
 from functools import partial
 from shutil import rmtree
 from typing import NamedTuple
@@ -54,24 +54,44 @@ class UnreadArrivals:
         self._lock = threading.Lock()  # A slow sync has a thread of its own.
         weakref.finalize(self, _unpin, self._pins, self._pins.keys())
 
+    @contextmanager
+    def following(self, replica: Replica) -> Iterator[None]:
+        """Pin the files that the block writes before they get their names, as a save may follow."""
+        staged: dict[_Version, _Pin] = {}
+        replica.on_staged = lambda files: _pin(staged, files, others=len(self._pins))
+        operation = replica.refs.operation
+        try:
+            yield
+        finally:
+            replica.on_staged = None
+            with self._lock:
+                _unpin(staged, staged.keys() & self._pins.keys())
+                self._pins |= staged
+                self._overwritten -= staged.keys() - self._looked_at
+                self._looked_at |= staged.keys()
+            if staged or replica.refs.operation != operation:
+                self.update(replica)
+
     def update(self, replica: Replica) -> None:
-        """Pin what has arrived, and let go of what was read. Call this after each sync."""
+        """Pin what has arrived or was renamed, and let go of what was read."""
         with self._lock, suppress(PyvcsError, OSError):
             worktree = replica.worktree
             record = replica.backend.read(ARRIVALS.key)
             if record != self._record:
                 self._record, self._versions = record, versions_in(ARRIVALS.decode(record))
-                self._forget_outdated()
                 links = os.path.join(worktree.repository_folder, b"unread-links")
                 rmtree(links, ignore_errors=True)  # 1.0.0rc7 kept hard links there.
+            self._forget_outdated()
             for version, pin in list(self._pins.items()):
                 status = os.fstat(pin.descriptor)
                 is_written = not status.st_nlink or status.st_mtime_ns != pin.modified
                 if is_written or not is_unread(status):
                     self._release(worktree, version)
             last = {(path, versions[0]) for path, versions in self._versions.items()}
-            self._looked_at &= last  # An older version may arrive again.
-            self._pin_all(worktree, last - self._looked_at)
+            new = last - self._looked_at
+            self._looked_at = last  # An older version may arrive again.
+            self._overwritten -= new
+            _pin(self._pins, {version: worktree.absolute(version[0]) for version in sorted(new)})
 
     def keep_overwritten(self, replica: Replica, save: Oid) -> Oid | None:
         """Return a child of a new commit with conflicts for its stale saves, if it has any.
@@ -100,14 +120,14 @@ class UnreadArrivals:
     def close(self) -> None:
         """Close all descriptors."""
         with self._lock:
-            self._record, self._versions = None, {}
+            self._record, self._versions, self._looked_at = None, {}, set()
             self._forget_outdated()
 
     def _forget_outdated(self) -> None:
-        current = {(path, each) for path, versions in self._versions.items() for each in versions}
-        _unpin(self._pins, self._pins.keys() - current)
-        self._overwritten &= current
-        self._looked_at &= current
+        known = self._overwritten | self._pins.keys()
+        outdated = {(path, oid) for path, oid in known if oid not in self._versions.get(path, ())}
+        _unpin(self._pins, outdated & self._pins.keys())
+        self._overwritten -= outdated
 
     def _release(self, worktree: Worktree, version: _Version) -> None:
         """Unpin a file that was read or written, and note if a save has overwritten it unread."""
@@ -122,19 +142,19 @@ class UnreadArrivals:
                     self._overwritten.add(version)
             _unpin(self._pins, [version])
 
-    def _pin_all(self, worktree: Worktree, versions: set[_Version]) -> None:
-        self._looked_at |= versions
-        self._overwritten -= versions
-        if sys.platform != "linux" or not versions:
-            return
-        limit = _make_room(len(self._pins) + len(versions))
-        for path, oid in sorted(versions):
-            with suppress(OSError):
-                absolute = worktree.absolute(path)
-                if len(self._pins) < limit and is_unread(status := os.lstat(absolute)):
-                    descriptor = os.open(absolute, os.O_PATH | os.O_NOFOLLOW)
-                    without_locks.add(descriptor)
-                    self._pins[path, oid] = _Pin(descriptor, status.st_mtime_ns)
+
+def _pin(pins: dict[_Version, _Pin], files: Mapping[_Version, bytes], others: int = 0) -> None:
+    """Pin the unread ones among `files`, given as absolute paths, beside some `others`."""
+    if sys.platform != "linux" or not files:
+        return
+    _unpin(pins, pins.keys() & files.keys())
+    limit = _make_room(others + len(pins) + len(files)) - others
+    for version, absolute in files.items():
+        with suppress(OSError):
+            if len(pins) < limit and is_unread(status := os.lstat(absolute)):
+                descriptor = os.open(absolute, os.O_PATH | os.O_NOFOLLOW)
+                without_locks.add(descriptor)
+                pins[version] = _Pin(descriptor, status.st_mtime_ns)
 
 
 def _unpin(pins: dict[_Version, _Pin], versions: Collection[_Version]) -> None:

@@ -173,5 +173,7 @@ def test_a_commit_by_hand_refuses_what_a_linked_rule_covers(ann: Terminal) -> No
     link_it(ann, "notes/.gitignore")
     ann.commit("harmless", {"notes/plan": "swim\n"})
     assert "you ignore notes/diary" in ann.commit("all", {"notes/diary": "rain\n"}, check=False).err
+    ann.type_line("pyvcs add --force notes/diary && pyvcs reset notes/diary")
+    assert "you ignore notes/diary" in ann.run("commit", "-Am", "all", check=False).err
     ann.run("add", "--force", "notes/diary")
     ann.run("commit", "-m", "on purpose")

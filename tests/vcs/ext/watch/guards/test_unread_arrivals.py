@@ -18,6 +18,7 @@ import pytest
 from pyvcs.ext.watch.auto_commit import AutoCommitter
 from pyvcs.ext.watch.guards import overwritten_versions, unread_arrivals
 from pyvcs.objects.codec import encode, oid_of
+from pyvcs.operations.update_files.update_worktree import update_worktree
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction
@@ -386,6 +387,36 @@ def test_a_save_by_rename_may_come_before_the_sync_has_ended(
     assert "passports" in shown_conflicts(desktop)
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("reloads", [False, True])
+def test_a_file_is_pinned_before_an_editor_can_replace_it(
+    pair: Pair, monkeypatch: pytest.MonkeyPatch, *, reloads: bool
+) -> None:
+    laptop, desktop = pair
+    put_all = FileWriter.put_all
+
+    def put_and_save(writer: FileWriter, files: list[Replacement]) -> None:
+        monkeypatch.setattr(FileWriter, "put_all", put_all)
+        put_all(writer, files)
+        if reloads:
+            assert desktop.read("trip.md") == ARRIVED
+        by_rename(desktop, "trip.md", OLD)
+
+    laptop.write("trip.md", ARRIVED)
+    laptop.once()
+    laptop.run("sync", "--push", "../desktop")
+    monkeypatch.setattr(FileWriter, "put_all", put_and_save)
+    with (
+        desktop.inside(),
+        Replica.open(desktop.folder) as replica,
+        desktop.committer.unread.following(replica),
+    ):
+        update_worktree(replica)
+    desktop.round()
+    assert desktop.committed("trip.md") == OLD
+    assert ("passports" in shown_conflicts(desktop)) != reloads
+
+
 def follow(machine: Machine) -> None:
     """Let the running watcher look at what has arrived, but commit nothing."""
     with machine.inside(), Replica.open(machine.folder) as replica:
@@ -452,6 +483,7 @@ def test_the_file_may_be_renamed(pair: Pair, where: int, *, is_saved_first: bool
         "rename, passports, commit",
         "passports, rename, maps",
         "passports, rename, commit, maps",
+        "passports, rename, append, commit",
         "passports, append, maps",
         "passports, chmod, append, commit",
         "passports, shorten, append, commit",
