@@ -7,6 +7,7 @@
     commit_selection.py    selects the staged and unstaged changes that go into a commit
     recording.py           checks the files that `commit` or `add` is about to record
     git_attributes.py      warns when a commit adds `.gitattributes` rules that pyvcs ignores
+    commit_warnings.py     warns when a commit differs from your files in a surprising way
     broken_files.py        warns when a commit makes a data file invalid
     unfit_rules.py         finds merge rules that don't match the committed documents
     trial_merge.py         merges commits in memory, before anything is stored
