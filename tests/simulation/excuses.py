@@ -30,6 +30,7 @@ EXCUSES = {
     "moved-below-disputed-rules": "that file was moved there, so the commit kept its old name",
     # Commands that fail, and undo
     "partial-exchange": "a failed sync, fetch or pull has kept the branches or tags that it got",
+    "amended-in-a-backup": "a last sync refused an amended commit, after a backup was restored",
     "partial-rebase": "a rebase failed after one of its picks",
     "killed-after-logging": "a killed command had already recorded its operation",
     "tags-of-a-pull": "undo kept the tags that a pull had fetched",
