@@ -13,11 +13,11 @@ from pyvcs.merge.display.narrow import narrow
 from pyvcs.merge.documents.document import Document, replace_value
 from pyvcs.merge.documents.read_document import parse_document
 from pyvcs.merge.documents.spellings import with_spellings_kept
+from pyvcs.merge.file.cards_in_lines import with_cards_once
 from pyvcs.merge.file.merged_file import MergedFile
 from pyvcs.merge.json.aliases import is_review_of_aliases
 from pyvcs.merge.json.value import ABSENT
 from pyvcs.merge.json.value_conflict import ValueConflicts
-from pyvcs.merge.result import Chunk
 from pyvcs.merge.text.conflict_markers import (
     Labels,
     MarkerBlock,
@@ -27,6 +27,7 @@ from pyvcs.merge.text.conflict_markers import (
     write_markers,
 )
 from pyvcs.merge.text.merge_text import merge_blocks
+from pyvcs.merge.versions import Versions
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,12 +98,13 @@ class GitMarkers:
         chunks = item_chunks(documents, values, spans)
         if not any(chunk.is_conflict for chunk in chunks):
             return None
-        text = [
-            self._block(chunk) if chunk.is_conflict else b"".join(chunk.ours) for chunk in chunks
+        text: Text = [
+            as_block(chunk, self.labels) if chunk.is_conflict else b"".join(chunk.ours)
+            for chunk in chunks
         ]
+        # Git lets you take another side in each block, so both ends of a move must be in one.
+        text = with_cards_once(text, Versions(*(each.content for each in documents)), self.labels)
+        if self.style == "merge":
+            text = [part if isinstance(part, bytes) else part._replace(base=None) for part in text]
         # The other styles would move lines that the sides share out of the block.
         return write_markers(text, style="diff3", length=self.length)
-
-    def _block(self, chunk: Chunk[bytes]) -> MarkerBlock:
-        block = as_block(chunk, self.labels)
-        return block._replace(base=None) if self.style == "merge" else block

@@ -241,3 +241,16 @@ def test_every_notebook_in_conflict_is_valid_and_has_markers() -> None:
     assert found
     for versions in found:
         assert OPEN in "".join(sources(versions))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("path", WRITERS)
+def test_no_choice_of_blocks_doubles_or_loses_a_moved_card(path: str) -> None:
+    def board(column: str) -> dict[str, Any]:
+        lists = {name: [{"id": f"{name}{n}", "text": name} for n in range(3)] for name in "abc"}
+        lists[column].insert(1, {"id": "k", "text": "tea"})
+        return lists
+
+    done = merge(path, [WRITERS[path](board(column), 1) for column in "abc"], "diff3")
+    for choices in product(("ours", "theirs"), repeat=2):
+        assert read_document(path.encode(), accept(done.content, *choices)) in map(board, "bc")
