@@ -6,7 +6,7 @@ number, so a replica can tell whether it should be able to reproduce that commit
 
 from pyvcs.objects.commit import Commit
 
-ENGINE = 52
+ENGINE = 53
 """Version of the merge engine. It goes up whenever any merge would have a different result.
 
 `tests/laws/test_pinned_results.py` compares thousands of generated merges, but can't notice every

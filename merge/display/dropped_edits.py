@@ -26,11 +26,12 @@ from pyvcs.merge.file.merge_document import sides_by_value
 from pyvcs.merge.file.merged_file import FileConflict, SideCost
 from pyvcs.merge.json.equality import ValueKeys, equal_values
 from pyvcs.merge.json.items.match_items import ID_FIELDS, field_ids
-from pyvcs.merge.json.merge_json import MergedValue, merge_values
+from pyvcs.merge.json.merge_json import merge_values
 from pyvcs.merge.json.pointer import join_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, all_values
 from pyvcs.merge.json.value_conflict import take
 from pyvcs.merge.json.value_rules import FileRules
+from pyvcs.merge.json.walk import MergedValue
 from pyvcs.merge.sequence.matching import matched_runs
 from pyvcs.merge.sequence.merge_order import deleted_after_a_move
 from pyvcs.merge.table.dialect import Cells

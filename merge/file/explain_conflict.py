@@ -11,6 +11,7 @@ from pyvcs.merge.json.aliases import is_review_of_aliases, is_review_of_stray_al
 from pyvcs.merge.json.equality import equal_values
 from pyvcs.merge.json.items.free_order import is_a_command, is_a_sequence
 from pyvcs.merge.json.items.lookalikes import shared_value
+from pyvcs.merge.json.items.match_items import id_members
 from pyvcs.merge.json.items.renumbered_records import are_renumbered, have_passed_on_keys
 from pyvcs.merge.json.missed_migrations import is_review_of_new_entry
 from pyvcs.merge.json.pointer import split_pointer
@@ -107,6 +108,9 @@ def explain_conflict(
             f"{authors.one} renamed a key to {location}, while the other edited its value;"
             " choose the value for the new key"
         )
+    if kind is ConflictKind.REVIEW and all(map(id_members, sides)) and sides[0] != sides[-1]:
+        change = CHANGES_OF_BOTH[kind].format(location)
+        return f"{authors.all} {change}; choosing one side drops the edits that it lacks"
     return ""
 
 

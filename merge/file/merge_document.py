@@ -27,7 +27,7 @@ from pyvcs.merge.file_format import JSON_FORMATS
 from pyvcs.merge.json.check_line_merge import has_both_edits
 from pyvcs.merge.json.equality import canonical_text, equal_values
 from pyvcs.merge.json.lists.moved_items import is_inside_any
-from pyvcs.merge.json.merge_json import MergedValue, merge_values
+from pyvcs.merge.json.merge_json import merge_values
 from pyvcs.merge.json.missed_migrations import is_review_of_new_entry
 from pyvcs.merge.json.pointer import join_pointer
 from pyvcs.merge.json.pointer_map import PointerMap
@@ -36,6 +36,7 @@ from pyvcs.merge.json.toml_tables import without_rival_keys
 from pyvcs.merge.json.value import ABSENT, Json
 from pyvcs.merge.json.value_conflict import ValueConflict, inside, shown_at, take
 from pyvcs.merge.json.value_rules import NO_RULE, FileRules, PointerPattern, ValueRule
+from pyvcs.merge.json.walk import MergedValue
 from pyvcs.merge.result import ConflictKind, SideName
 from pyvcs.merge.text.merge_text import merge_text
 from pyvcs.merge.versions import Versions

@@ -18,6 +18,7 @@ lazy from pyvcs.merge.documents.read_document import parse_if_valid
 lazy from pyvcs.merge.json.items.match_items import id_members
 lazy from pyvcs.merge.json.value import Json
 lazy from pyvcs.merge.table.dialect import dialect_of, plain
+lazy from pyvcs.merge.table.named_rows import text_of
 
 MAX_PARSED_BYTES = 32 * 1024 * 1024
 """If all versions together are larger, only their lines are compared."""
@@ -111,10 +112,7 @@ def _nearest_first(versions: Sequence[_Parts], save: _Parts) -> list[int]:
 def _in_utf8(content: bytes) -> bytes:
     if content.startswith((BOM_UTF16_LE, BOM_UTF16_BE)):
         return content.decode("utf-16", "replace").encode()
-    try:
-        return content.removeprefix(BOM_UTF8).decode().encode()
-    except UnicodeDecodeError:  # A spreadsheet may have saved a table in the usual code page.
-        return content.decode("cp1252", "replace").encode()
+    return text_of(content.removeprefix(BOM_UTF8)).encode()
 
 
 def _readings(path: bytes, texts: Sequence[bytes]) -> Iterator[list[_Parts]]:

@@ -52,6 +52,12 @@ def extreme_string(base: SideValue, ours: str, theirs: str, *, larger: bool) -> 
     texts = [base, *sides] if isinstance(base, str) else sides
     if _readings_of(sides) and not _readings_of(texts):
         texts = sides  # The base was a placeholder, such as "" or "none".
+    amounts = [text for text in texts if _AMOUNT.fullmatch(text) or _as_version(text)]
+    if len(texts) == 3 and len(amounts) == 2 and base in amounts and not _readings_of(texts):
+        # One side is a placeholder. It mustn't make the other versions compare by code point.
+        [placeholder] = set(sides).difference(amounts)
+        best = extreme_string(ABSENT, *amounts, larger=larger)
+        return best if best is ABSENT else extreme_string(ABSENT, best, placeholder, larger=larger)
     winners = set(texts)
     for reading in _readings_of(texts) or _time_readings(texts, _as_text_in_utc):
         best = extreme(map(reading, texts))

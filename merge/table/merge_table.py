@@ -31,7 +31,7 @@ from pyvcs.merge.table.assumed import (
 from pyvcs.merge.table.balance import breaks_a_balance
 from pyvcs.merge.table.by_content import RowsByContent
 from pyvcs.merge.table.by_key import RowsByKey
-from pyvcs.merge.table.dialect import Dialect, dialect_of, read_rows
+from pyvcs.merge.table.dialect import Cells, Dialect, dialect_of, read_rows
 from pyvcs.merge.table.disputes import Dispute, doubt_deleted_moves
 from pyvcs.merge.table.matched_rows import MatchedRows, MergedRows
 from pyvcs.merge.table.moved_rows import spread_conflicts
@@ -72,16 +72,20 @@ def merge_table(
     return _as_lines(_chunks(matching, rows, rivals), texts)
 
 
-def match_by_key(texts: Versions[bytes], key: Sequence[str], rules: FileRules) -> RowsByKey:
+def match_by_key(
+    texts: Versions[bytes], key: Sequence[str], rules: FileRules, disputed: Collection[Cells] = ()
+) -> RowsByKey:
     """Match rows by a declared key. The rules can put more rows in conflict.
 
     `whole` and `together` say that cells depend on each other, so a row that both sides edited is a
-    conflict. Under `strict`, so is each row that only merges with an `Assumption`.
+    conflict. Under `strict`, so is each row that only merges with an `Assumption`, or whose
+    key has changed.
     """
-    matching = RowsByKey(texts, key)
+    matching = RowsByKey(texts, key, disputed)
     if rules.has_whole_rows:
         matching.doubt(matching.edited_differently())
     if rules.has_strict_rule:
+        matching.doubt(matching.with_new_keys.keys() & matching.edited_differently())
         order = merge_row_order(matching)
         matching.doubt([name for name in order if any(matching.assumed_about(name))])
     return matching

@@ -6,7 +6,7 @@ Idea.        If Ann moves a card to one list and Bob moves it to another, the me
              So after the merge, we compare the values that it took from only one side with each
              other, and with those that both sides removed. We recognize a value by its *name*: its
              identity if it has one, and otherwise its content. A name that occurs twice in one
-             version is ignored.
+             version is ignored, unless it is a number that other lists use for other records.
              If Ann moves a card that Bob edits, its old position is in conflict already. We report
              the new one, too, because Bob's side would otherwise have the card in both lists.
 Result.      A conflict at each path where a side has put such a value. A value that only came along
@@ -87,6 +87,15 @@ def report_doubled(merge: ValueMerge, root: Path, *, base: Json, ours: Json, the
     # Say /ketch and /yawl are equal. Both sides delete /ketch, and one adds an equal /sloop. That
     # may be a copy of /yawl, so it doesn't count as a move.
     contested = [name for name in moved if all(count[name] < 2 for count in counts)]
+    # Each list may count its own records. User 1 is not card 1, and mustn't hide its move.
+    if shared := {n: removed[n].value for n in set(moved) - set(contested) if _is_numeric_id(n)}:
+        changes = merge.changes.changed_by_ours, merge.changes.changed_by_theirs
+        everywhere = [_copies(shared, [ValueAt((), each)], merge.keys) for each in versions]
+        contested += sorted(n for n in shared if all(len(each[n]) < 2 for each in everywhere))
+        for side, own in zip((by_ours, by_theirs), changes, strict=True):
+            for name, copies in _copies(shared, own, merge.keys).items():
+                side.pop(name, None)
+                side.update((name, copy) for copy in copies)
     contested += clashing_ids
     by_ours = _outermost(by_ours, contested, names_in_base=counts[0])
     by_theirs = _outermost(by_theirs, contested, names_in_base=counts[0])
@@ -110,6 +119,18 @@ def report_doubled(merge: ValueMerge, root: Path, *, base: Json, ours: Json, the
                 )
             base_value = ABSENT  # Base had the value once, so only the first conflict offers it.
     return any(name in by_ours or name in by_theirs for name in contested)
+
+
+def _copies(
+    records: Mapping[Any, Json], roots: Iterable[ValueAt], keys: ValueKeys
+) -> dict[Hashable, list[ValueAt]]:
+    """Return the copies of each of some named records in the `roots`."""
+    copies: dict[Hashable, list[ValueAt]] = {name: [] for name in records}
+    for path, value in _items_and_containers(roots):
+        name = is_list_item(path) and identity_of(value, keys)
+        if name in records and is_copy(records[name], value, keys):
+            copies[name].append(ValueAt(path, value))
+    return copies
 
 
 def _without_deleted_items(

@@ -16,9 +16,11 @@ from pyvcs.merge.json.equality import ValueKeys, canonical_text, equal_values
 from pyvcs.merge.json.lists.cards_once import count_cards
 from pyvcs.merge.json.lists.moved_items import ItemMove, MovableItem
 from pyvcs.merge.json.places import with_card
+from pyvcs.merge.json.rule_fit import counts_in
 from pyvcs.merge.json.value import ABSENT, Json
 from pyvcs.merge.json.value_conflict import ValueConflict, ValueConflicts, take, with_disputed
 from pyvcs.merge.json.value_merge import ValueMerge
+from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.versions import Versions
 
@@ -181,25 +183,28 @@ def has_addresses(merge: ValueMerge, move: ItemMove, documents: Versions[Address
 
 
 def review_of_card(
-    move: ItemMove, values: Sequence[Json], merged: Json, conflicts: ValueConflicts
+    rules: FileRules, move: ItemMove, values: list[Json], merged: Json, conflicts: ValueConflicts
 ) -> list[ValueConflict]:
     """Return a review if a side has edited a card as it made a move that is now in conflict.
 
     An edit such as `"role": "root"` may only be right in the new list, so each side of the review
-    is that person's own record. But no answer may lose the cards inside it, so these stay merged.
+    is that person's own record. But no answer may lose the cards inside it, or what was added to a
+    counter, so these stay merged. A revert has no record of its own, and keeps all later edits.
     `values` are the three versions of the card, and `conflicts` those of their merge.
     """
     records = [value for value in values if isinstance(value, dict)]
-    if len(records) < 3 or not isinstance(merged, dict):
+    if rules.is_revert or len(records) < 3 or not isinstance(merged, dict):
         return []
     keys = ValueKeys()
-    with_cards = {
+    stay_merged = {
         key
         for record, copy in zip(records, move.copies, strict=True)
         for key, member in record.items()
-        if count_cards(member, keys) or member != cast("Any", copy).value[key]
+        if count_cards(member, keys)
+        or counts_in(rules, (*move.base.path, key), member)
+        or member != cast("Any", copy).value[key]
     }
-    own = [with_disputed(merged, each, (merged | each).keys() - with_cards) for each in records]
+    own = [with_disputed(merged, each, (merged | each).keys() - stay_merged) for each in records]
     is_edited = any(not equal_values(own[0], own[version]) for version in move.movers)
     is_decided = all(
         equal_values(own[1 + side], take(merged, [(each, each.sides[side]) for each in conflicts]))

@@ -114,9 +114,10 @@ def _merge_from_the_header_on(
             ):
                 return None
             split = Versions(*map(partial(split_by_key, key=key), texts, files))
-            by_key = match_by_key(split.map(lambda table: table.text), key, merge.rules)
-            check_assumptions(by_key, merge.rules)
             files = split.map(lambda table: table.files)
+            disputed = {*_keys_in_conflict(files, key), *(cell.key for cell in contested.cells)}
+            by_key = match_by_key(split.map(lambda table: table.text), key, merge.rules, disputed)
+            check_assumptions(by_key, merge.rules)
             open_rows = _OpenRows if merge.rules.has_whole_rows else _OpenCells
             return open_rows(merge, by_key, files, contested).merge(is_ended=is_ended)
         if not (may_merge_neighbours(merge.rules) or _lines_merge(texts)):
@@ -129,6 +130,12 @@ def _merge_from_the_header_on(
         check_assumptions(matching, merge.rules)
         return _OpenRows(merge, matching, files, contested).merge(is_ended=is_ended)
     return None
+
+
+def _keys_in_conflict(files: _Files, key: Sequence[str]) -> Iterator[Cells]:
+    for file in (file for version in files for file in version if file.hunks):
+        header = KeyedTable(header_of(file, key), key)
+        yield from (header.key_of(hunk.shown) for hunk in file.hunks)
 
 
 def _lines_merge(texts: Versions[bytes]) -> bool:

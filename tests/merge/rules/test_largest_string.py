@@ -49,6 +49,14 @@ def test_a_placeholder_in_the_base_does_not_count(base: object, rule: str, expec
 
 
 @pytest.mark.parametrize(
+    ("rule", "placeholder", "expected"), [("max", "", "120"), ("min", "none", "95")]
+)
+def test_amounts_compare_by_value_beside_a_placeholder(rule, placeholder, expected) -> None:
+    for base, ours, theirs in permutations(["95", "120", placeholder]):
+        assert merge_json(base=base, ours=ours, theirs=theirs, rules={"": rule}).value == expected
+
+
+@pytest.mark.parametrize(
     ("rule", "base", "ours", "theirs"),
     [("max", "1.0", "1.10", "1.9"), ("min", "2.0", "1.10", "1.9"), ("max", "1.9", "1.10", "1.11")],
 )

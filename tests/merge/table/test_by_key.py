@@ -170,3 +170,35 @@ def test_either_side_keeps_a_copy_if_no_key_is_declared() -> None:
     ours, theirs = base.replace(b"ash,4", b"oak,9") + b"7,ash,4\n", base.replace(b"4", b"6")
     with pytest.raises(Refused, match="unrelated edits"):
         merge_file("a.csv", base=base, ours=ours, theirs=theirs).take("theirs")
+
+
+STOCK = "id,name,qty|010,ash,1|011,box,2|012,elm,3|"
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [(STOCK, STOCK.replace("011", "11")), (STOCK, STOCK.replace("|0", "|"))],
+    ids=["one key", "all keys"],
+)
+def test_an_edit_follows_a_key_that_loses_or_regains_its_zeros(old: str, new: str) -> None:
+    for base, ours in ((old, new), (new, old)):
+        merged = merge(base, ours, base.replace("box,2", "box,5"))
+        assert text_of(merged.value) == ours.replace("box,2", "box,5")
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [("011,box,2", "101,box,2"), ("010,box,2", "011,box,2"), ("011,box,2", "11,oak,7")],
+    ids=["a typo", "a repeated key", "the same number for another thing"],
+)
+def test_another_key_against_an_edit_is_one_conflict(old: str, new: str) -> None:
+    base, ours = (STOCK.replace("011,box,2", row) for row in (old, new))
+    theirs = base.replace("box,2", "box,5")
+    merged = merge(base, ours, theirs)
+    assert len(merged.conflicts) == 1
+    assert [text_of(merged.take(side)) for side in ("ours", "theirs")] == [ours, theirs]
+
+
+def test_new_quotes_are_no_edit_of_a_row_with_another_key() -> None:
+    merged = merge(STOCK, STOCK.replace("011", "101"), STOCK.replace("box", '"box"'))
+    assert text_of(merged.value).replace('"', "") == STOCK.replace("011", "101")

@@ -64,6 +64,15 @@ class Tables(Past):
         return [{side.decode().strip() for side in hunk.contents} for hunk in hunks]
 
 
+def test_an_open_conflict_follows_a_key_that_has_lost_its_zeros() -> None:
+    past = Tables(KEY, "id,dish,n")
+    start = past.in_conflict(base="07,egg,1", ours="07,tea,1", theirs="07,soup,1")
+    [row] = past.rows(start)
+    merged = past.merge(past.edit(row[1:], start), past.edit(row.replace("1", "2"), start))
+    assert len(past.rows(merged)) == 1
+    assert past.sides(merged) == [{"7,tea,2", "7,soup,2"}]
+
+
 def tea_or_soup(past: Tables) -> Oid:
     return past.in_conflict(
         base="a,egg b,jam c,old", ours="a,egg b,jam c,tea", theirs="a,egg b,jam c,soup"

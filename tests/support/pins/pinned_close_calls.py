@@ -4,7 +4,7 @@ Drawn merges rarely reach these, and most of them change their result only under
 """
 
 import json
-from itertools import product
+from itertools import permutations, product
 
 from pyvcs.merge.heads.server_merge import server_merge
 from support.generators.pasts import Past
@@ -151,6 +151,41 @@ def _moved_id(_dice: Dice) -> str:
     return merged_as_written("a.json", texts, rule_for("/lists/*", 'identity = ""\nmoves = true'))
 
 
+def _new_keys(_dice: Dice) -> str:
+    """Respell or correct a key, while the other side edits, quotes or deletes that row."""
+    base = "id,name,qty 010,ash,1 011,box,2 012,elm,3 "
+    changes = [base.replace("011,box,2", row) for row in ("11,box,2", "101,box,2", "11,oak,7")]
+    others = [base.replace("011,box,2 ", row) for row in ("011,box,5 ", '011,"box",2 ', "")]
+    rules = [rule_for("", f'identity = "id"\n{more}') for more in ("", "strict = true")]
+    return " ".join(
+        merged_as_written("a.csv", [text.replace(" ", "\n") for text in (base, *sides)], rule)
+        for *sides, rule in product(changes, others, rules)
+    )
+
+
+def _moved_namesakes(_dice: Dice) -> str:
+    """Move a card to two lists and vote for it, perhaps while a user has the same number."""
+
+    def board(user: int, column: str, votes: int) -> str:
+        lists = {"users": [{"id": user, "name": "Ann"}], "a": [], "b": [], "c": []}
+        card = {"id": 1, "text": "tea", "size": votes, "who": "Bob", "due": "May", "votes": votes}
+        return json.dumps(lists | {column: [card]})
+
+    return " ".join(
+        merged_as_written("a.json", [board(n, "a", 1), board(n, "b", 1), board(n, "c", 3)], rule)
+        for n, rule in product((1, 2), ("", rule_for("/*/*/votes", 'merge = "counter"')))
+    )
+
+
+def _placeholders(_dice: Dice) -> str:
+    """Take the larger or smaller of two amounts and a text that is none."""
+    return " ".join(
+        merged_as_written("a.json", [*map(json.dumps, texts)], rule_for("", f'merge = "{name}"'))
+        for name, other in product(("max", "min"), ("", "none"))
+        for texts in permutations(("95", "120", other))
+    )
+
+
 def _short_lists(_dice: Dice) -> str:
     """Add two records to lists of each length. One has all values of the other, or only some."""
     old = [{"host": "crow", "port": 80}, {"host": "swan", "port": 80}]
@@ -238,6 +273,9 @@ FAMILIES: dict[str, tuple[Family, int]] = {
     "a word that moves twice": (_moved_word, 1),
     "a word on two servers": (_shared_word, 1),
     "a moved id": (_moved_id, 1),
+    "new keys": (_new_keys, 1),
+    "moved namesakes": (_moved_namesakes, 1),
+    "placeholders": (_placeholders, 1),
     "writers of sides": (_writers, 1),
     "typing in a word": (_typing, 1),
     "look-alikes in short lists": (_short_lists, 1),

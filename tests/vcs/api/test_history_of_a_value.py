@@ -442,6 +442,27 @@ def test_reverting_the_last_change_of_a_moved_card_moves_it_back(store, has_rule
     assert store.read_json("a.json") == board
 
 
+@pytest.mark.parametrize("has_rule", [True, False])
+def test_reverting_an_earlier_move_keeps_the_later_edits(store, has_rule) -> None:
+    def board(column, card):
+        return {"todo": [], "doing": [], "done": []} | {column: [card]}
+
+    card = {"id": "a7", "text": "Call", "who": "Ada", "size": "S", "due": "May", "votes": 1}
+    edited = card | {"text": "Call the bank", "votes": 3}
+    save(store, "start", {"a.json": board("todo", card)})
+    if has_rule:
+        rules = {"/*": {"identity": "id", "moves": True}, "/*/*/votes": {"merge": "counter"}}
+        store.set_rules("a.json", rules, author=ADA)
+    save(store, "drag", {"a.json": board("doing", card)})
+    drag = store.lookup()
+    save(store, "finish", {"a.json": board("done", edited)})
+    with pytest.raises(WouldConflict) as raised:
+        store.revert(drag, author=ADA)
+    [move] = raised.value.conflicts
+    undone = store.revert(drag, choices={move.fingerprint: "ours"}, author=ADA)
+    assert store.read_json("a.json", at=undone) == board("todo", edited)
+
+
 @pytest.mark.parametrize("pointer", ["/old/port", "/new/port"])
 def test_reverting_either_end_of_a_moved_key_neither_loses_nor_doubles_it(store, pointer) -> None:
     save(

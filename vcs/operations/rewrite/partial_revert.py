@@ -314,7 +314,7 @@ def revert_patch(
     undone = undone_places(replica, commit, parent, tip=tip)
     if part is None and not undone:
         message = f"{subject}\n\n{revert_record(replica, commit, parent, None)}"
-        return Patch(commit, before=(commit,), after=parents, message=message)
+        return Patch(commit, before=(commit,), after=parents, message=message, is_revert=True)
     overlay = OverlayStore(replica.store)
     if part is None:
         old = {path: before for path, before, _ in commit_differences(overlay, parent, commit)}
@@ -336,7 +336,7 @@ def revert_patch(
     if part is not None:
         subject += f" in {part.name}"
     message = f"{subject}\n\n{revert_record(replica, commit, parent, places)}"
-    return Patch(commit, (start,), ends, message, after_tree=(overlay, result))
+    return Patch(commit, (start,), ends, message, after_tree=(overlay, result), is_revert=True)
 
 
 def _still_to_undo(

@@ -94,6 +94,16 @@ def test_a_rejected_move_takes_its_edits_along(rules: Any) -> None:
     assert (merged.take("ours"), merged.take("theirs")) == (ours, theirs)
 
 
+def test_no_side_of_a_moved_card_resets_its_counter() -> None:
+    card, empty = {"id": "k", "text": "tea", "votes": 1}, {"a": [], "b": [], "c": []}
+    rules = {"/*": {"identity": "id", "moves": True}, "/*/*/votes": {"merge": "counter"}}
+    theirs = empty | {"c": [card | {"text": "jam", "votes": 3}]}
+    base, ours = empty | {"a": [card]}, empty | {"b": [card]}
+    merged = merge_json(base=base, ours=ours, theirs=theirs, rules=rules)
+    assert merged.take("ours") == empty | {"b": [card | {"votes": 3}]}
+    assert all(conflict.explanation for conflict in merged.conflicts)
+
+
 def test_a_card_is_no_column_that_has_the_same_number() -> None:
     def board(position: int) -> Any:
         return [{"id": n, "cards": [TEA] if n == position else []} for n in (1, 2, 3)]
