@@ -382,7 +382,7 @@ def test_a_commit_stays_unless_the_table_says_why(
     to a watched remote or peer.
 
     Law: If you saw a forced push remove a commit from a branch, only another forced push sends it
-    back there. `remote remove` may forget such commits.
+    back there.
     """
     assert has_arrived(scene_for(guard, kind), way) == (mark in WHY_IT_GOES)
 

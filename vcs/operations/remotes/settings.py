@@ -59,7 +59,8 @@ def _existing_remote(replica: Replica, name: str) -> Remote:
 def remove_remote(replica: Replica, name: str) -> None:
     """Remove a remote's settings. Raises NotFound if it is unknown, and Refused if it is global.
 
-    Its encryption key stays in the settings, because it may be the only copy.
+    Its encryption key stays in the settings, because it may be the only copy. Its state stays if
+    a later push to that address needs it, so as not to restore what a forced push has removed.
     """
     remote, setting = _existing_remote(replica, name), f"remote.{name}.url"
     try:
@@ -69,7 +70,9 @@ def remove_remote(replica: Replica, name: str) -> None:
             f"the remote {name!r} is in your global settings",
             hint=f"`pyvcs config --global --unset {quote(setting)}` removes it everywhere",
         ) from None
-    forget_remote(replica.backend, remote.state_key)
+    state = RemoteState.load(replica.backend, remote.state_key)
+    if not (state and (state.pushed or any(state.dropped.values()))):
+        forget_remote(replica.backend, remote.state_key)
     for field in ("pyvcs", "watch"):
         with suppress(NotFound):
             replica.config.unset(f"remote.{name}.{field}")
