@@ -619,6 +619,22 @@ def test_which_saves_wait_for_a_merge(folder: Path, state: str, writer: str, pla
         WRITERS[writer][0](story, place)
 
 
+def test_a_server_shows_nothing_that_a_rebase_is_replacing(folder: Path) -> None:
+    story = Story(folder)
+    story.go_to(prepared(folder, "edit", with_conflict=False))
+    routes = ("documents/a.json", "documents/a.json?rev=main", "history/a.json", "conflicts")
+    with story.stack:
+        assert "PASSWORD_" in str(_page(story, "ui")(routes[0]))
+        story.must("token revoke cleo")
+        call = _page(story, "serve")
+        for route in routes:
+            with pytest.raises(Refused, match="a rebase is in progress"):
+                call(route)
+        story.must("rebase --abort")
+        for route in routes:
+            call(route)
+
+
 def test_a_starting_watcher_commits_your_file_before_it_merges(folder: Path) -> None:
     story = Story(folder)
     story.go_to(prepared(folder, "uncommitted", with_conflict=False))

@@ -30,7 +30,9 @@ export async function resumeSession() {
 async function signIn(token) {
   if (!canBeSent(token))
     throw new Error('this is not a token; paste it without quotes or other text around it');
-  await request({server: session.server, token}, 'status');
+  await request({server: session.server, token}, 'status').catch(error => {
+    if (error.status !== 503) throw error; // That isn't the fault of the token, as during a rebase.
+  });
   localStorage.setItem(KEY, token);
   use(token);
 }
