@@ -126,7 +126,11 @@ def log_command(session: Session, max_count: int | None, as_json: bool) -> None:
 @click.argument("number", type=number(0))
 @click.pass_obj
 def restore_command(session: Session, number: int) -> None:
-    """Restore branches, tags and files as they were after NUMBER."""
+    """Restore branches, tags and files as they were after NUMBER.
+
+    Like restoring a backup, this also drops what programs or pages have saved since. `pyvcs undo`
+    brings it back.
+    """
     refs = restore_operation(session.replica, number)
     _print_position(session.replica, refs)
 
