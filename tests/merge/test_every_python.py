@@ -15,11 +15,9 @@ OLDEST = 14
 """It can run the engine, and stands in for later Pythons, which will have other Unicode tables."""
 SUPPORT = Path(__file__).parents[1] / "support"
 START = """
-import importlib.util, runpy, site, sys
+import runpy, site, sys
 site.addsitedir(sys.argv[1])
 bridge = runpy.run_path(sys.argv[2])
-# Without lazy imports, the top package would load blake3, which is built for this Python alone.
-sys.modules["pyvcs"] = importlib.util.module_from_spec(importlib.util.find_spec("pyvcs"))
 runpy.run_path(sys.argv[3], run_name="__main__")
 """
 
