@@ -133,7 +133,12 @@ def _move_state(replica: Replica, old: str, new: str, *, in_use: set[str]) -> No
     if state is None or old == new:
         return
     if new not in in_use:
-        replace(state, negotiation=None).save(replica.backend, new)
+        own = RemoteState.load(replica.backend, new) or state  # `remove_remote` may have kept one.
+        dropped = {
+            name: tuple(sorted({*state.dropped.get(name, ()), *own.dropped.get(name, ())}))
+            for name in {*state.dropped, *own.dropped}
+        }
+        replace(own, negotiation=None, dropped=dropped).save(replica.backend, new)
     if old not in in_use:
         forget_remote(replica.backend, old)
 
