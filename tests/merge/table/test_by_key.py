@@ -188,8 +188,14 @@ def test_an_edit_follows_a_key_that_loses_or_regains_its_zeros(old: str, new: st
 
 @pytest.mark.parametrize(
     ("old", "new"),
-    [("011,box,2", "101,box,2"), ("010,box,2", "011,box,2"), ("011,box,2", "11,oak,7")],
-    ids=["a typo", "a repeated key", "the same number for another thing"],
+    [
+        pytest.param("011,box,2", "101,box,2", id="a typo"),
+        pytest.param("010,box,2", "011,box,2", id="a repeated key"),
+        pytest.param("011,box,2", "11,oak,7", id="the same number for another thing"),
+        pytest.param("011,box,2", "11,oak,2", id="another thing with the same count"),
+        pytest.param("3.1,box,2", "3.10,box,2", id="another version"),
+        pytest.param("011,box,2|11,oak,7", "0011,box,2|11,oak,7", id="zeros tell rows apart"),
+    ],
 )
 def test_another_key_against_an_edit_is_one_conflict(old: str, new: str) -> None:
     base, ours = (STOCK.replace("011,box,2", row) for row in (old, new))
@@ -202,3 +208,9 @@ def test_another_key_against_an_edit_is_one_conflict(old: str, new: str) -> None
 def test_new_quotes_are_no_edit_of_a_row_with_another_key() -> None:
     merged = merge(STOCK, STOCK.replace("011", "101"), STOCK.replace("box", '"box"'))
     assert text_of(merged.value).replace('"', "") == STOCK.replace("011", "101")
+
+
+def test_rows_that_lose_their_zeros_keep_the_order_of_the_other_side() -> None:
+    theirs = "id,name,qty|012,elm,3|010,ash,1|77,oak,4|011,box,2|"
+    merged = merge(STOCK, STOCK.replace("|0", "|"), theirs)
+    assert text_of(merged.value) == theirs.replace("|0", "|")

@@ -73,6 +73,15 @@ def test_an_open_conflict_follows_a_key_that_has_lost_its_zeros() -> None:
     assert past.sides(merged) == [{"7,tea,2", "7,soup,2"}]
 
 
+def test_an_open_conflict_follows_lost_zeros_while_another_row_is_edited() -> None:
+    past = Tables(KEY)
+    start = past.in_conflict(base="07,egg 9,jam", ours="07,tea 9,jam", theirs="07,soup 9,jam")
+    row, _ = past.rows(start)
+    merged = past.merge(past.edit(f"{row[1:]} 9,jam", start), past.edit(f"{row} 9,ham", start))
+    assert past.rows(merged) == [row[1:], "9,ham"]
+    assert past.sides(merged) == [{"7,tea", "7,soup"}]
+
+
 def tea_or_soup(past: Tables) -> Oid:
     return past.in_conflict(
         base="a,egg b,jam c,old", ours="a,egg b,jam c,tea", theirs="a,egg b,jam c,soup"

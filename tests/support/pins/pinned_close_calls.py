@@ -154,7 +154,7 @@ def _moved_id(_dice: Dice) -> str:
 def _new_keys(_dice: Dice) -> str:
     """Respell or correct a key, while the other side edits, quotes or deletes that row."""
     base = "id,name,qty 010,ash,1 011,box,2 012,elm,3 "
-    changes = [base.replace("011,box,2", row) for row in ("11,box,2", "101,box,2", "11,oak,7")]
+    changes = [base.replace("011,box,2", row) for row in ("11,box,2", "101,box,2", "11,oak,2")]
     others = [base.replace("011,box,2 ", row) for row in ("011,box,5 ", '011,"box",2 ', "")]
     rules = [rule_for("", f'identity = "id"\n{more}') for more in ("", "strict = true")]
     return " ".join(
