@@ -29,15 +29,15 @@ _ID = re.compile(
 _COMMENT = re.compile(rb"(?<!\S)(?:#|//).*")
 
 
-def with_cards_once(text: Text, versions: Versions[bytes], labels: Labels) -> Text:
-    """Return a merge by lines with a larger conflict, if it could lose or double an old card."""
+def with_cards_once(text: Text, versions: Versions[bytes], labels: Labels, *, moved: bool) -> Text:
+    """Widen a conflict that could lose or double an old card, or where we know that one `moved`."""
     old = _old_ids(versions)
-    if not old:
+    if not old and not moved:
         return text
     parts = list(map(_versions_of, text))
     if any(_among(old, head) != old for head in _joined(parts).heads):
         return _one_conflict(versions, labels)
-    if all(_among(old, part.ours) == _among(old, part.theirs) for part in parts):
+    if not moved and all(_among(old, part.ours) == _among(old, part.theirs) for part in parts):
         return text
     blocks = [index for index, part in enumerate(text) if isinstance(part, MarkerBlock)]
     start, end = blocks[0], blocks[-1] + 1  # Any of them may have other lines of a moved card.

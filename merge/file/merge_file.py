@@ -113,7 +113,7 @@ def merge_versions(
     else:
         text = _merge_whole_text(file_format, versions, labels or Labels(), style)
     if file_format in BY_VALUE:
-        text = with_cards_once(text, versions, labels or Labels())
+        text = with_cards_once(text, versions, labels or Labels(), moved=False)
     try:
         content = write_blocks(text, style=style)
     except MarkersTooLong as error:

@@ -103,7 +103,10 @@ class GitMarkers:
             for chunk in chunks
         ]
         # Git lets you take another side in each block, so both ends of a move must be in one.
-        text = with_cards_once(text, Versions(*(each.content for each in documents)), self.labels)
+        # A conflict without a base, in which one side has nothing, is where an item has arrived.
+        moved = any(c.kind == "move" or (c.base is ABSENT and ABSENT in c.sides) for c in conflicts)
+        texts = Versions(*(each.content for each in documents))
+        text = with_cards_once(text, texts, self.labels, moved=moved)
         if self.style == "merge":
             text = [part if isinstance(part, bytes) else part._replace(base=None) for part in text]
         # The other styles would move lines that the sides share out of the block.

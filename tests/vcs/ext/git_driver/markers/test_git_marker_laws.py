@@ -245,10 +245,13 @@ def test_every_notebook_in_conflict_is_valid_and_has_markers() -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("path", WRITERS)
-def test_no_choice_of_blocks_doubles_or_loses_a_moved_card(path: str) -> None:
+@pytest.mark.parametrize(
+    "card", [{"id": "k", "text": "tea"}, {"name": "tea"}, {"text": "tea", "n": 1}], ids=str
+)
+def test_no_choice_of_blocks_doubles_or_loses_a_moved_card(path: str, card: Any) -> None:
     def board(column: str) -> dict[str, Any]:
         lists = {name: [{"id": f"{name}{n}", "text": name} for n in range(3)] for name in "abc"}
-        lists[column].insert(1, {"id": "k", "text": "tea"})
+        lists[column].insert(1, card)
         return lists
 
     done = merge(path, [WRITERS[path](board(column), 1) for column in "abc"], "diff3")
