@@ -26,7 +26,7 @@ from pyvcs.merge.documents.node import Node
 from pyvcs.merge.documents.pieces import ValueText
 from pyvcs.merge.documents.write_document import EditedPart, ValueWriter, indentation
 from pyvcs.merge.json.equality import ValueKeys, canonical_text, identical_values
-from pyvcs.merge.json.items.match_items import identity_of
+from pyvcs.merge.json.items.match_items import card_name
 
 _TAG_AND_ANCHOR = re.compile(r"(?:(?:(?P<tag>!\S*)|(?P<anchor>&\S+))\s+)*", re.ASCII)
 
@@ -101,7 +101,7 @@ def _with_records_kept(
         found: dict[Hashable, Node | None] = {}
         for key, item in _only_in(node, other):
             if key is None and item is not node and isinstance(item.value, dict):
-                name = identity_of(item.value, keys) or keys.of(item.value)
+                name = card_name(item.value, keys)
                 found[name] = None if name in found else item
         return found
 

@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 
 from pyvcs.merge.json.address import Addresses, Path, is_card
 from pyvcs.merge.json.equality import ValueKeys
-from pyvcs.merge.json.items.match_items import identity_of
+from pyvcs.merge.json.items.match_items import card_name
 from pyvcs.merge.json.value import ABSENT, Json
 
 
@@ -136,7 +136,7 @@ def _with_item(document: Addresses, item: Json, path: Path, model: Addresses) ->
     items: Any = with_list.locate(place).value
     old: Any = model.locate(place).value
     keys = ValueKeys()
-    index = _index_after([_name(each, keys) for each in items], old, int(path[-1]), keys)
+    index = _index_after([card_name(each, keys) for each in items], old, int(path[-1]), keys)
     return Addresses(_replaced(with_list.document, at, [*items[:index], item, *items[index:]]))
 
 
@@ -153,7 +153,7 @@ def _without_known_cards(value: Json, document: Addresses) -> Json:
 def _with_cards(items: list[Json], cards: Sequence[tuple[Json, Move]]) -> list[Json]:
     """Insert each card where its model has it. Without one, it comes last."""
     keys = ValueKeys()
-    names = [_name(item, keys) for item in items]
+    names = [card_name(item, keys) for item in items]
     positioned: list[tuple[int, Any, Json]] = []
     last = []
     for card, move in cards:
@@ -165,19 +165,15 @@ def _with_cards(items: list[Json], cards: Sequence[tuple[Json, Move]]) -> list[J
     for old_index, old, card in sorted(positioned, key=lambda each: each[0]):
         index = _index_after(names, old, old_index, keys)
         items.insert(index, card)
-        names.insert(index, _name(card, keys))
+        names.insert(index, card_name(card, keys))
     return items + last
 
 
 def _index_after(names: list[Hashable], old: list[Json], old_index: int, keys: ValueKeys) -> int:
     """Return the index after the nearest of the items that were above a card in an `old` list."""
     present = set(names)
-    above = (_name(old[index], keys) for index in reversed(range(old_index)))
+    above = (card_name(old[index], keys) for index in reversed(range(old_index)))
     return next((names.index(name) + 1 for name in above if name in present), 0)
-
-
-def _name(item: Json, keys: ValueKeys) -> Hashable:
-    return identity_of(item, keys) or keys.of(item)
 
 
 def _replaced(value: Any, path: Path, new: Json) -> Any:

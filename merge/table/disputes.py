@@ -10,12 +10,12 @@ Cost.        Linear in the rows.
 
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from functools import partial
-from itertools import takewhile
 from typing import NamedTuple
 
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.result import Chunk, ChunkKind
 from pyvcs.merge.sequence.merge_order import deleted_after_a_move, ordered_like, undoes_a_move
+from pyvcs.merge.sequence.myers import common_prefix, common_suffix
 from pyvcs.merge.sequence.sort_order import newly_sorted
 from pyvcs.merge.table.keyed_table import Column
 from pyvcs.merge.table.matched_rows import MatchedRows, MergedRows
@@ -122,13 +122,8 @@ def one_conflict(tables: Versions[list[bytes]]) -> list[Chunk[bytes]]:
     """Return the rows above a conflict, the conflict, and those below; nothing if there is none."""
     if tables.ours == tables.theirs:
         return []
-    above = _equal_start(tables)
-    below = _equal_start(tables.map(lambda rows: rows[len(above) :][::-1]))[::-1]
-    middle = tables.map(lambda rows: tuple(rows[len(above) : len(rows) - len(below)]))
-    conflict = Chunk(ChunkKind.CONFLICT, *middle)
+    start = min(common_prefix(tables.base, head) for head in tables.heads)
+    tail = min(common_suffix(tables.base[start:], head[start:]) for head in tables.heads)
+    above, below = tables.base[:start], tables.base[len(tables.base) - tail :]
+    conflict = Chunk(ChunkKind.CONFLICT, *(tuple(t[start : len(t) - tail]) for t in tables))
     return [Chunk.unstable((), above, above), conflict, Chunk.unstable((), below, below)]
-
-
-def _equal_start(tables: Versions[list[bytes]]) -> list[bytes]:
-    equal = takewhile(lambda rows: len(set(rows)) == 1, zip(*tables, strict=False))
-    return [row for row, *_ in equal]

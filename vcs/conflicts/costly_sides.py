@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 from itertools import islice
 
+from pyvcs.conflicts.choose_sides import by_same_writer
 from pyvcs.conflicts.describe import with_copy_origins
 from pyvcs.conflicts.file_rules import rules_of_file
 from pyvcs.conflicts.open_conflicts import command_to_declare, command_to_resolve
@@ -16,11 +17,12 @@ from pyvcs.merge.conflicts.layout_hunks import layout_question
 from pyvcs.merge.conflicts.value_hunks import decode_value, document_value
 from pyvcs.merge.display.dropped_cards import dropped_cards
 from pyvcs.merge.file.cards_in_lines import keep_cards
-from pyvcs.merge.file.merged_file import FileConflict, SideCost
+from pyvcs.merge.file.merged_file import FileConflict
 from pyvcs.merge.file_format import BY_VALUE, MAX_MERGE_BYTES, format_of
 from pyvcs.merge.json.items.renumbered_records import are_renumbered
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.rules.rules import merge_format
+from pyvcs.merge.suggestions.new_identity import Key
 from pyvcs.merge.suggestions.side_cost import Choice, Parts, side_cost
 from pyvcs.merge.versions import Versions
 from pyvcs.objects.oid import Oid
@@ -44,7 +46,8 @@ def check_sides(
     for choice in _choices(files, file, sides) if sides else ():
         if cost := side_cost(choice):
             # `resolve --identity` can only merge two sides again.
-            raise _refusal(choice.path, cost if file.max_sides == 2 else cost._replace(keys={}))
+            key = next(iter(cost.keys.values()), ()) if file.max_sides == 2 else ()
+            raise refusal(choice.path, cost.message, "to drop these edits", key)
 
 
 def check_cards_in_lines(
@@ -64,13 +67,7 @@ def check_cards_in_lines(
         return
     originals = {text for conflict in sides for text in _originals(files, conflict)}
     if len(originals) > 2 and not keep_cards([before, *originals], after):  # both sides, and a base
-        raise WouldDropEdits(
-            f"in {in_quotes(path)}, this side would lose or duplicate a card that has moved",
-            hint=f"edit the file until it has what you want, and run `{command_to_resolve(path)}`;"
-            " if you want this result, repeat the side with --force",
-            python="save the version that you want, and `resolve` without a side;"
-            " if you want this result, pass force=True to `resolve`",
-        )
+        raise refusal(path, "this side would lose or duplicate a card that has moved")
 
 
 def _choices(
@@ -91,9 +88,11 @@ def _choices(
         else:
             by_id = {conflict.hunk.id: texts for conflict, texts in versions.items()}
             index = first.hunk.contents.index(sides[first])
-            others = {
-                hunk.id: _against(hunk, hunk.content_or_last(index), rank) for hunk in file.hunks
-            }
+            others = {}
+            for hunk in (hunk for hunk in file.hunks if hunk.id not in by_id):
+                same = by_same_writer(files.replica, hunk.sides, first.hunk.sides[index])
+                content = same[0].content if same else hunk.content_or_last(index)
+                others[hunk.id] = _against(hunk, content, rank)
             yield choice._replace(
                 parts=_parts(file, by_id),
                 everywhere=_parts(file, others | by_id),
@@ -199,18 +198,18 @@ def _commit_below_edits(replica: Replica, copy: OpenConflict) -> Oid | None:
     return None
 
 
-def _refusal(path: bytes, cost: SideCost) -> WouldDropEdits:
+def refusal(path: bytes, harm: str, wish: str = "to insist", key: Key = ()) -> WouldDropEdits:
+    """Return the error for a side that does some `harm`. A `key` would avoid the conflict."""
     hint = (
         f"edit the file until it has what you want, and run `{command_to_resolve(path)}`;"
-        " to drop these edits, repeat the side with --force"
+        f" {wish}, repeat the side with --force"
     )
     python = (
         "save a version that has the edits of both sides, and `resolve` without a side;"
-        " to drop these edits, pass force=True to `resolve`"
+        f" {wish}, pass force=True to `resolve`"
     )
-    if cost.keys:
-        key = next(iter(cost.keys.values()))
+    if key:
         condition = f"if {key_text(key)} identifies the records"
         hint = f"{condition}, `{command_to_declare(path, key)}` keeps both; otherwise {hint}"
         python = f"{condition}, declare it as their `identity`; for now, {python}"
-    return WouldDropEdits(f"in {in_quotes(path)}, {cost.message}", hint=hint, python=python)
+    return WouldDropEdits(f"in {in_quotes(path)}, {harm}", hint=hint, python=python)

@@ -6,14 +6,17 @@ itself tells how they were answered.
 """
 
 from collections import Counter
-from collections.abc import Collection, Hashable, Iterator, Mapping, Sequence
+from collections.abc import Hashable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from itertools import islice, takewhile
 from typing import NamedTuple
 
 from pyvcs.conflicts.choose_sides import by_same_writer
-from pyvcs.conflicts.file_rules import is_table, rules_of_file
+from pyvcs.conflicts.costly_sides import refusal
+from pyvcs.conflicts.file_rules import is_table, key_of_table, rules_of_file
 from pyvcs.conflicts.planned_files import PlannedFiles
-from pyvcs.errors import WouldDropEdits
+from pyvcs.conflicts.side_commits import SideCommits
+from pyvcs.errors import InvalidDocument, WouldDropEdits
 from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, OpenConflict
 from pyvcs.merge.conflicts.conflict_file import ConflictFile, parse_conflict_file
 from pyvcs.merge.conflicts.origins import last_change
@@ -25,15 +28,17 @@ from pyvcs.merge.conflicts.value_hunks import (
 )
 from pyvcs.merge.json.address import Addresses, Path
 from pyvcs.merge.json.equality import ValueKeys
+from pyvcs.merge.json.items.match_items import card_name
 from pyvcs.merge.json.lists.disputed_cards import (
     DisputedCard,
     Position,
-    card_name,
     cards_in,
     disputed_cards,
 )
 from pyvcs.merge.json.value import ABSENT, Json, all_values
+from pyvcs.merge.table.keyed_table import KeyedTable
 from pyvcs.merge.table.row_cards import RowCards
+from pyvcs.merge.table.table_pair import TablePair, key_of_pair
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import content_at
 from pyvcs.paths.path_text import in_quotes
@@ -70,6 +75,9 @@ def check_cards(
         answered={conflict.hunk.id for conflict in answered},
         still_open={hunk.id for hunk in file.hunks} - {conflict.hunk.id for conflict in answers},
     )
+    if not is_document and (key := key_of_table(files.replica, files.commit, path)):
+        with suppress(InvalidDocument):
+            _check_keys(files, conflicts, path, KeyedTable(file.text_with({}), key))
     if len(conflicts.hunks) < 2:
         return
     if is_document:
@@ -127,15 +135,15 @@ def _harm_to_document(
         return
     document = document_value(path, content, file_format)
     addresses = Addresses(document)
-    by_path: dict[Path, Collection[Hashable]] = {}
+    by_path: dict[Path, Mapping[Hashable, Json]] = {}
 
-    def cards_at(address: Sequence[Json]) -> Collection[Hashable]:
+    def cards_at(address: Sequence[Json]) -> Mapping[Hashable, Json]:
         at, value = addresses.locate(address)
         if value is not ABSENT and at not in by_path:
             by_path[at] = cards_in(value, keys)
-        return () if value is ABSENT else by_path[at]
+        return {} if value is ABSENT else by_path[at]
 
-    def cards_around(hunk: ConflictHunk) -> Collection[Hashable]:
+    def cards_around(hunk: ConflictHunk) -> Mapping[Hashable, Json]:
         # The index of an item doesn't survive other answers, so look at its whole list.
         address = decode_value(hunk.address)
         return cards_at(address[:-1] if is_about_an_item(hunk) else address)
@@ -146,17 +154,13 @@ def _harm_to_document(
 
     for card in cards:
         around = {key: cards_around(conflicts.hunks[key]) for key in card.conflicts}
-        holders = {key for key in around if _has_card(around[key], card)}
+        holders = {key for key in around if around[key].keys() & card.names}
         # An open conflict may have it in a hidden side, and a record may be in any other list.
         is_gone = not holders and conflicts.still_open.isdisjoint(card.conflicts)
-        is_lost = is_gone and not (isinstance(card.value, dict) and _has_card(cards_at([]), card))
+        is_lost = is_gone and not (type(card.value) is dict and cards_at([]).keys() & card.names)
         is_doubled = len(holders - conflicts.still_open) > 1 and holders & conflicts.answered
         if is_lost or (is_doubled and copies_of(card) > 1):  # Two holders may share one list.
             yield card, len(holders)
-
-
-def _has_card(names: Collection[Hashable], card: DisputedCard[str]) -> bool:
-    return any(name in names for name in card.names)
 
 
 def _harm_to_table(
@@ -174,6 +178,29 @@ def _harm_to_table(
         copies = sum(counts[name] for name in card.names)
         if conflicts.still_open.isdisjoint(card.conflicts) and copies != 1:
             yield card, copies
+
+
+def _check_keys(files: PlannedFiles, conflicts: _Conflicts, path: bytes, shown: KeyedTable) -> None:
+    """Refuse to have a row under two keys, or none, where a "deletion" has corrected its key."""
+    store, commits = files.replica.store, SideCommits(files.replica, files.commit, path)
+    table = KeyedTable(files.read(path) or shown.header, shown.key_names)
+    kept = set(map(table.key_of, table.body))
+    hunks = {shown.key_of(hunk.shown): hunk for hunk in conflicts.hunks.values()}
+    answered = {key for key, hunk in hunks.items() if hunk.id in conflicts.answered}
+    closed = (key for key, hunk in hunks.items() if hunk.id not in conflicts.still_open)
+    deletions = {key: side for key in closed for side in hunks[key].sides if not side.content}
+    for writer in sorted({oid for side in deletions.values() for oid in commits.writers(side)}):
+        parent, *_ = *store.commit(writer).parents, writer
+        texts = (content_at(store, store.commit(oid).tree, path) for oid in (parent, writer))
+        old, new = (KeyedTable(text or shown.header, shown.key_names) for text in texts)
+        gone = deletions.keys() - map(new.key_of, new.body)
+        for n, o in TablePair(old, new, key_of_pair(old, new, shown.key_names)).rows.items():
+            was, now = pair = old.key_of(old.body[o]), new.key_of(new.body[n])
+            is_settled = was in gone and (now in deletions if now in hunks else now in kept)
+            if is_settled and (was in kept) == (now in kept) and not answered.isdisjoint(pair):
+                row = ", whose key is now ".join(in_quotes(b",".join(key)) for key in pair)
+                harm = "duplicate" if was in kept else "lose"
+                raise refusal(path, f"this side would {harm} the row {row}")
 
 
 def _earlier_files(files: PlannedFiles, conflict: OpenConflict) -> Iterator[ConflictFile]:

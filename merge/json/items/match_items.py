@@ -504,6 +504,11 @@ def identity_of(value: Json, keys: ValueKeys) -> Hashable:
     return None
 
 
+def card_name(card: Json, keys: ValueKeys) -> Hashable:
+    """Return the identity of a card, or else its whole value."""
+    return identity_of(card, keys) or keys.of(card)
+
+
 def qualified_name(value: Json) -> str | None:
     """Return the kind, namespace and name of a Kubernetes object as one id; None for other values.
 

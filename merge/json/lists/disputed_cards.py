@@ -14,7 +14,7 @@ from itertools import product
 from typing import NamedTuple, cast
 
 from pyvcs.merge.json.equality import ValueKeys
-from pyvcs.merge.json.items.match_items import id_members, identity_of, permanent_ids
+from pyvcs.merge.json.items.match_items import card_name, id_members, identity_of, permanent_ids
 from pyvcs.merge.json.lists.doubled_items import is_copy
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, all_values
 
@@ -135,8 +135,3 @@ def cards_in(value: SideValue, keys: ValueKeys) -> dict[Hashable, Json]:
         return {}
     items = (item for part in all_values(value) if isinstance(part, list) for item in part)
     return {card_name(card, keys): card for card in (*items, value) if card and card is not True}
-
-
-def card_name(card: Json, keys: ValueKeys) -> Hashable:
-    """Return the identity of a card, or else its whole value."""
-    return identity_of(card, keys) or keys.of(card)
