@@ -71,8 +71,8 @@ def move(
             refs = with_staged(replica.store, refs, answered)
         command = command_text("mv", (*selected, target))
         record_moves(replica.backend, tx.refs.operation + 1, command, moves)
-        _keep_tracking(replica, scan, dict(moves))
         tx.commit(refs, command, update.carrying(worktree, moves))
+        _keep_tracking(replica, scan, dict(moves))  # Ignore files may have moved, too.
     return moves
 
 
