@@ -109,6 +109,14 @@ def _typed(card: Card, side: dict[str, Any]) -> Button:
     return "typed", {"take": {"text": side["text"], "exact": "\n" in side["text"]}}, side
 
 
+def _without_later_lines(result: str, card: Card, old: bytes | None) -> str:
+    """A line that was added right below a conflict competes with the new lines of the choice."""
+    of_sides = {line for side in card["sides"] for line in side["text"].splitlines()}
+    in_diffs = {line[1:] for side in card["sides"] for line in side["lines"]}
+    later = set((old or b"").decode().splitlines()) - of_sides - in_diffs
+    return "\n".join(line for line in result.splitlines() if line not in later)
+
+
 class _Server:
     """A repository in memory, in which each press gets a branch of its own."""
 
@@ -153,7 +161,8 @@ class _Server:
         elif "columns" in card:
             _check_rows(card, shown, old, new)
         elif "text" in shown and "table" not in shown:
-            assert shown["text"].rstrip("\n") in (new or b"").decode(), told
+            text, result = shown["text"].rstrip("\n"), (new or b"").decode()
+            assert text in result or text in _without_later_lines(result, card, old), told
 
     def _check_file(self, card: Card, shown: dict[str, Any], after: Oid) -> None:
         store, path = self.replica.store, card["path"].encode()
