@@ -15,7 +15,7 @@ from pyvcs.operations.restore import Restored, restore
 from pyvcs.operations.status import status
 from pyvcs.operations.watched.vanished_content import vanished_content
 from pyvcs.paths.path_text import path_text
-from pyvcs.paths.tree_paths import is_selected
+from pyvcs.queries.pathspec import parse_pathspec
 from pyvcs.queries.patterns import expand_tracked
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.replica import Replica
@@ -74,7 +74,7 @@ def restore_command(
     replica, selected = session.replica, session.paths(paths) if paths else [b""]
     if vanished:
         lost = vanished_content(replica, status(replica).changes).lost
-        if not (selected := [path for path in sorted(lost) if is_selected(path, selected)]):
+        if not (selected := sorted(filter(parse_pathspec(replica, selected).selects, lost))):
             info("Nothing to restore: no file has vanished")
             return
     if pointers and staged:

@@ -32,3 +32,14 @@ def test_log_takes_a_deleted_file_but_no_typo(ada: Terminal) -> None:
 def test_restore_brings_back_the_last_version(ada: Terminal) -> None:
     ada.run("restore", "my soup")
     assert ada.read("my soup") == "salt"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("typed", [".", "*.csv"])
+def test_restore_of_vanished_files_leaves_edited_ones(tmp_path: Path, typed: str) -> None:
+    ada = Terminal.init(tmp_path / "ada")
+    ada.commit("add", {"[a].csv": "gone", "a.csv": "old"})
+    (ada.folder / "[a].csv").unlink()
+    ada.write("a.csv", "edited")
+    ada.run("restore", "--vanished", typed)
+    assert (ada.read("[a].csv"), ada.read("a.csv")) == ("gone", "edited")
