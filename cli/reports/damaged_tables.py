@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable
 
+from pyvcs.arguments import path_str
 from pyvcs.cli.format.table_changes import shown_cell
 from pyvcs.cli.format.text import counted
 from pyvcs.cli.output import info
@@ -40,7 +41,7 @@ def repair_for(replica: Replica, violations: Iterable[Violation]) -> str:
     damaged = [
         path_argument(file.path)
         for file in diff_worktree(replica, replica.refs.index)
-        if any(path_text(file.path) in text for text in files_and_rules)
+        if any(path_str(file.path) in text for text in files_and_rules)
         and (found := damage_in([file]))
         and found.cells
     ]

@@ -294,6 +294,9 @@ def test_the_refusal_of_lost_zeros_shows_their_repair(ann: Terminal, damaged: st
     ann.write(damaged, table.replace("00", ""))
     hint = f"`pyvcs restore --spelling -- {damaged}`"
     assert (hint in typed("commit -am zeros", ann)) == (damaged != "other.csv")
+    (ann.folder / "below").mkdir()
+    below = typed("commit -am zeros", ann.at(ann.folder / "below"))
+    assert (hint.replace("-- ", "-- ../") in below) == (damaged != "other.csv")
     ann.run("restore", "--spelling", "--", damaged)
     assert ann.read(damaged) == table
 
