@@ -89,6 +89,16 @@ def test_a_list_has_one_button_with_its_name(replica: Replica, visit: Visit, vie
     assert stored(replica) == {"todo": [JAM], "doing": [TEA]}
 
 
+def test_a_move_that_the_server_fails_to_describe_has_a_card(
+    replica: Replica, visit: Visit, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    dispute(replica, "moved apart", "")
+    monkeypatch.setattr("pyvcs.ext.server.browse.cards.list_names", lambda _: 1 / 0)
+    person = visit()
+    person.go("#/conflicts")
+    expect(person.page.locator(".conflict")).to_contain_text("Run `pyvcs conflicts`")
+
+
 @pytest.mark.parametrize("view", ["conflicts", "live form"])
 def test_an_order_shows_the_names_of_its_items(replica: Replica, visit: Visit, view: str) -> None:
     def board(order: str) -> dict[str, bytes]:
