@@ -3,7 +3,7 @@
 from collections.abc import Collection
 
 from pyvcs.cli.format.json import commit_shape, skipped_shape
-from pyvcs.cli.format.text import behind_line, conflict_line, conflict_lines, counted
+from pyvcs.cli.format.text import behind_line, conflict_lines, counted
 from pyvcs.cli.output import info, is_silenced, write, write_json
 from pyvcs.conflicts.open_conflicts import conflicts_without_pointers
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
@@ -22,6 +22,7 @@ from pyvcs.worktree.skipped import Skipped
 from pyvcs.worktree.unwanted_files import by_top_folder
 lazy from pyvcs.cli.reports.damaged_tables import print_damaged_tables
 lazy from pyvcs.cli.reports.pick import report_dropped
+lazy from pyvcs.conflicts.messages import conflict_sentence
 
 KEEP_FILE = "to keep a file as it is, run `pyvcs resolve FILE`, and commit"
 
@@ -51,7 +52,7 @@ def print_resolved_by_edit(replica: Replica, resolved: Collection[OpenConflict])
     for conflict in resolved:
         if conflict.form is ConflictForm.PATHS:
             verb = "keeping" if replica.worktree.look(conflict.path) else "deleting"
-            info(f"Resolved by {verb} the file: {conflict_line(conflict)}")
+            info(f"Resolved by {verb} the file: {conflict_sentence(conflict)}")
 
 
 def print_commit(
