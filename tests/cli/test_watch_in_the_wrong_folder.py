@@ -92,6 +92,8 @@ def test_you_can_start_in_a_subfolder_but_not_name_it(home: Terminal, tmp_path: 
         ({"notes/.stfolder/marker": ""}, "Syncthing"),
         ({".stfolder": "", ".stignore": "*.tmp\n"}, "Syncthing"),
         ({".stfolder": "", ".stignore": ".pyvcs\n"}, None),
+        ({".stfolder": "", ".stignore": "(?d)**/.pyvcs/\r\n*.tmp\r\n"}, None),
+        ({".stfolder": "", ".stignore": ".pyvcsignore\n// .pyvcs\n!.pyvcs\n"}, "Syncthing"),
         ({".dropbox": "{}"}, "Dropbox"),
         ({".dropbox.cache/old": ""}, "Dropbox"),
         ({".dropbox/info.json": "{}"}, None),

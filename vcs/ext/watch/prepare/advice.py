@@ -2,9 +2,7 @@
 
 import os
 
-from pyvcs.errors import (
-    InvalidRules,
-)
+from pyvcs.errors import InvalidRules
 from pyvcs.ext.watch.machines import was_reached
 from pyvcs.merge.file_format import RULES_PATH
 from pyvcs.merge.rules.rules import BUILTIN, rules_for_path

@@ -3,15 +3,9 @@
 import re
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
-from posixpath import basename
 
-from pyvcs.errors import (
-    ConnectionLost,
-    NotARepository,
-    Refused,
-)
+from pyvcs.errors import ConnectionLost, NotARepository, Refused
 from pyvcs.merge.file_format import RULES_PATH
-from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import files_of
 from pyvcs.operations.status import status
 from pyvcs.paths.path_text import some_paths
@@ -24,9 +18,7 @@ from pyvcs.sync.guards.receivers import watched_remotes
 from pyvcs.sync.peer.peers import PeerStore
 from pyvcs.sync.steps.integrate import store_objects
 from pyvcs.sync.transfer.merge_refs import are_related, heads_of, unrelated
-from pyvcs.worktree.changes import oid_of_file
 from pyvcs.worktree.ignore_rules import IGNORE_FILES
-from pyvcs.worktree.worktree import Worktree
 
 RULE_FILES = {RULES_PATH, *IGNORE_FILES}
 """A folder with only these files counts as empty."""
@@ -98,23 +90,21 @@ def check_join_machine(
 def check_join(
     replica: Replica, remote: Remote, confirm: Callable[[str], bool], theirs: Refs
 ) -> None:
-    """Raise Refused if both sides have files and few in common, unless a person confirms it."""
+    """Raise Refused if both sides have files and few in common, unless a person confirms it.
+
+    Equal content at other paths doesn't count: the folder around a copy has that, too.
+    """
     store = replica.store
     trees = [store.commit(oid).tree for oid in store.commits_of(heads_of(theirs))]
     if _is_new(replica, remote, theirs):
         return
     ours = [change.path for change in status(replica).changes if change.path not in RULE_FILES]
-    there = {path: file.oid for tree in trees for path, file in files_of(store, tree)}
+    there = {path for tree in trees for path, _ in files_of(store, tree)}
     our_files, their_files = _distinctive(ours) or set(ours), _distinctive(there)
-    common = our_files & there.keys()
-    needed = _MIN_COMMON_SHARE * min(len(our_files), len(their_files))
-    if not ours or len(common) > needed:
+    common = our_files & there
+    if not ours or len(common) > _MIN_COMMON_SHARE * min(len(our_files), len(their_files)):
         return
-    their_versions = {(basename(path), there[path]) for path in their_files}
-    moved = _versions(replica.worktree, our_files - common) & their_versions
-    if len(common) + len(moved) > needed:  # An old copy has a renamed folder under its old name.
-        return
-    how_many = "no" if there.keys().isdisjoint(ours) and not moved else "almost no"
+    how_many = "no" if there.isdisjoint(ours) else "almost no"
     names = some_paths(sorted(ours, key=lambda path: path.startswith(b".")))
     problem = f"{remote} has {how_many} file in common with this folder, and would receive {names}"
     if not confirm(f"{problem}.\nCombine both folders on all machines?"):
@@ -123,9 +113,3 @@ def check_join(
             hint="check the address; to combine both folders on all machines,"
             " add --allow-unrelated-histories",
         )
-
-
-def _versions(worktree: Worktree, paths: Iterable[bytes]) -> set[tuple[bytes, Oid]]:
-    """Return the name and id of each file. Any two folders may have empty ones, so skip those."""
-    entries = (each for each in map(worktree.look, paths) if each and each.stat.size)
-    return {(basename(each.path), oid_of_file(worktree, each)) for each in entries}

@@ -15,10 +15,7 @@ from pyvcs.ext.watch.prepare.check_same_folder import (
 )
 from pyvcs.ext.watch.prepare.dotfiles import check_dotfiles
 from pyvcs.ext.watch.prepare.new_storage import prepare_storage
-from pyvcs.operations.remotes.settings import (
-    add_remote,
-    remote_called,
-)
+from pyvcs.operations.remotes.settings import add_remote, remote_called
 from pyvcs.paths.path_text import some_paths
 from pyvcs.queries.remotes import DEFAULT_REMOTE, remotes
 from pyvcs.refs.ref import Refs

@@ -4,14 +4,8 @@ import os
 from pathlib import Path
 from shlex import quote
 
-from pyvcs.errors import (
-    LocationTaken,
-    NotARepository,
-    Refused,
-)
-from pyvcs.operations.remotes.settings import (
-    check_not_git,
-)
+from pyvcs.errors import LocationTaken, NotARepository, Refused
+from pyvcs.operations.remotes.settings import check_not_git
 from pyvcs.queries.remotes import remotes
 from pyvcs.replica import Replica
 from pyvcs.state.location import FORMAT_KEY, RepositoryLocation, is_plain_folder

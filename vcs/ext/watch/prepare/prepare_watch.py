@@ -14,13 +14,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from pyvcs.arguments import FilePath
-from pyvcs.errors import (
-    ConnectionLost,
-    IdentityUnknown,
-    NotARepository,
-    RemoteMismatch,
-    UnsafeFile,
-)
+from pyvcs.errors import ConnectionLost, IdentityUnknown, NotARepository, RemoteMismatch, UnsafeFile
 from pyvcs.ext.watch.prepare.advice import typo_advice
 from pyvcs.ext.watch.prepare.blank_history import RULES
 from pyvcs.ext.watch.prepare.first_contact import (

@@ -1,21 +1,21 @@
 """Refuse to watch a repository further up, a whole home folder, or what another program syncs."""
 
 import os
+import re
 from pathlib import Path
 
 from pyvcs.arguments import FilePath
-from pyvcs.errors import (
-    Refused,
-)
-from pyvcs.operations.remotes.settings import (
-    shares_more_than,
-)
+from pyvcs.errors import Refused
+from pyvcs.operations.remotes.settings import shares_more_than
 from pyvcs.paths.tree_paths import file_argument
 from pyvcs.replica import Replica
 from pyvcs.state.remote import Remote
 from pyvcs.sync.guards.receivers import watched_remotes
 from pyvcs.worktree.git_excludes import content_or_empty
 from pyvcs.worktree.unusable_ignore_files import contains_home, is_home_without_rules
+
+_SKIPS_REPOSITORY = rb"(?m)^(?!//|!).*\.pyvcs[/*]*\s*$"
+"""A line of `.stignore` that is neither a comment nor an exception."""
 
 
 def check_shares_only(replica: Replica, folder: FilePath, remote: Remote | None) -> None:
@@ -53,7 +53,7 @@ def check_no_other_syncer(folder: FilePath) -> None:
     """Raise Refused inside a folder of Syncthing or Dropbox, which copy `.pyvcs` in any order."""
     path = Path(os.fsdecode(folder)).resolve()
     for top in (path, *path.parents):
-        skips_us = b".pyvcs" in content_or_empty(bytes(top / ".stignore"))
+        skips_us = re.search(_SKIPS_REPOSITORY, content_or_empty(bytes(top / ".stignore")))
         if os.path.exists(top / ".stfolder") and not skips_us:
             program, marker = "Syncthing", top / ".stfolder"
         elif os.path.isfile(top / ".dropbox") or os.path.isdir(top / ".dropbox.cache"):

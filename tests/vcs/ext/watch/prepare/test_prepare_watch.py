@@ -303,11 +303,13 @@ def test_the_address_of_another_history_is_not_saved(address: str) -> None:
 
 
 @pytest.mark.slow
-def test_an_old_copy_may_join_after_a_folder_was_renamed() -> None:
-    for name, folder in ("desktop", "renamed"), ("backup", "original"):
-        Path(name, folder).mkdir(parents=True)
-        machine(name, {f"{folder}/{number}": f"note {number}" for number in range(4)})
-    assert Path("backup/renamed/1").exists()
+def test_the_folder_around_a_copy_is_not_sent() -> None:
+    shared = {"plan.md": "swim", "list.md": "towels"}
+    machine("team", shared)
+    Path("documents/team").mkdir(parents=True)
+    copy = {f"team/{name}": text for name, text in shared.items()}
+    with pytest.raises(Refused, match=r"no file in common.*would receive day\.md"):
+        machine("documents", {"day.md": "mine", **copy})
 
 
 @pytest.mark.slow
