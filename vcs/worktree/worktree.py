@@ -307,7 +307,7 @@ class Worktree:
             if entry.stat.size < min(size, self.bytes_to_keep):
                 with suppress(ChangedWhileRead):  # A guard must still see how it begins now.
                     return self.content(entry)
-            with self._open(entry, may_change=True) as descriptor:
+            with self.opened(entry, may_change=True) as descriptor:
                 return read_exactly(descriptor, size)
         except OSError, PathUnknown:
             return b""
@@ -427,7 +427,7 @@ class Worktree:
 
     def _pieces(self, entry: WorktreeEntry) -> Iterator[bytes]:
         remaining = entry.stat.size
-        with self._open(entry) as descriptor:
+        with self.opened(entry) as descriptor:
             while remaining >= 0 and (piece := read_exactly(descriptor, PIECE)):
                 remaining -= len(piece)
                 yield piece
@@ -435,7 +435,7 @@ class Worktree:
             raise changed_while_read(entry)
 
     @contextmanager
-    def _open(self, entry: WorktreeEntry, *, may_change: bool = False) -> Iterator[int]:
+    def opened(self, entry: WorktreeEntry, *, may_change: bool = False) -> Iterator[int]:
         """Yield a descriptor with a file's content. Every read of the working tree comes here.
 
         Raises ChangedWhileRead if the file is written during the block, unless it `may_change`.
@@ -476,7 +476,7 @@ class Worktree:
             return self._kept[entry]
         if entry.mode is Mode.SYMLINK and os.path.islink(self.absolute(entry.path)):
             return os.readlink(self.absolute(entry.path))
-        with self._open(entry) as descriptor:
+        with self.opened(entry) as descriptor:
             content = os.read(descriptor, entry.stat.size + 1)
             if len(content) < entry.stat.size:  # a single call reads at most 2 GiB
                 content += read_exactly(descriptor, entry.stat.size + 1 - len(content))

@@ -6,13 +6,16 @@ import shlex
 import sys
 from pathlib import Path
 from types import SimpleNamespace
+from zipfile import ZIP_DEFLATED, ZipFile
 
 import pytest
 
 from pyvcs.ext.watch.auto_commit import AutoCommitter
+from pyvcs.operations.watched import archives
 from pyvcs.replica import Replica
 from pyvcs.worktree import birth, ignored_moves
 from pyvcs.worktree.birth import birth_ns
+from pyvcs.worktree.unread import is_unread, mark_unread
 from support.made_up_tokens import made_up_token
 from support.terminals.terminal import Terminal
 
@@ -753,6 +756,94 @@ def test_a_private_key_in_a_tar_file_stays_out(ann: Folder, first: str, size: in
     (ann.folder.parent / "key").write_text(KEY)
     ann.then(f"tar -C .. -cf backup {first} key; tar -C .. -cf harmless {first}")
     assert ann.files == {"harmless"}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "pack",
+    [
+        "tar czf ann/{0}.tar.gz photo {0}",
+        "tar czf ann/{0} --format=v7 photo {0}",
+        "python3 -m tarfile -c ann/{0}.tar.bz2 photo {0}",
+        "python3 -m tarfile -c ann/{0}.tar.xz photo {0}",
+        "python3 -m tarfile -c ann/{0}.tar.zst photo {0}",
+        "python3 -m zipfile -c ann/{0}.whl photo {0}",
+        "gzip < {0} > ann/{0}.gz",
+    ],
+)
+def test_a_private_key_in_a_compressed_file_stays_out(ann: Folder, pack: str) -> None:
+    (ann.folder.parent / "photo").write_bytes(bytes(200_000))
+    (ann.folder.parent / "login").write_text("." * 100_000 + KEY)
+    (ann.folder.parent / "manual").write_text(KEY[:28])
+    ann.then(f"cd ..; {pack.format('login')}; {pack.format('manual')}")
+    assert [name.partition(".")[0] for name in ann.files] == ["manual"]
+
+
+def zipped(ann: Folder, members: dict[str, str], name: str = "all.zip") -> None:
+    with ZipFile(ann.folder / name, "w", ZIP_DEFLATED) as archive:
+        for member, content in members.items():
+            archive.writestr(member, content)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("member", "content", "is_sent"),
+    [
+        ("word/document.xml", f"<w:t>{made_up_token('ghp_', 36)}</w:t>", False),
+        ("word/document.xml", KEY.replace("\n", "</w:t></w:r></w:p><w:p><w:r><w:t>"), False),
+        ("home/.aws/config", "aws_secret_access_key = hunter2", False),
+        ("master.key", "0123abcd", False),
+        ("prod.env", "PASSWORD=${FROM_VAULT}", True),
+        ("ca.pem", KEY.replace("PRIVATE KEY", "CERTIFICATE"), True),
+        (".env/", "", True),
+    ],
+    ids=range(7),
+)
+def test_a_member_of_an_archive_is_judged_like_a_file(ann, member, content, is_sent):
+    zipped(ann, {member: content}, "all.docx")
+    assert ("(an archive with" not in ann.then("true")) == is_sent == bool(ann.files)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("members", "name", "is_sent"),
+    [
+        ({}, "renamed.zip", True),
+        ({".env": "A=2", "plan": "swim"}, "all.zip", True),
+        ({"login": KEY}, "all.zip", False),
+        ({"prod.env": f"PASSWORD=hunter2\n{KEY}"}, "all.zip", False),
+    ],
+)
+def test_a_shared_archive_waits_only_for_a_further_secret(ann, members, name, is_sent):
+    shared = {".env": "A=1", "prod.env": "PASSWORD=hunter2"}
+    zipped(ann, shared)
+    assert "(an archive with" in ann.then("true")
+    assert ann.then("pyvcs add all.zip") == ""
+    if members:
+        zipped(ann, shared | members)
+    assert (ann.then("true" if members else f"mv all.zip {name}") == "") == is_sent
+    assert ann.files == {name}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("before", "is_sent"), [(900, False), (1000, True)])
+def test_only_the_start_of_a_huge_archive_is_searched(ann, monkeypatch, before, is_sent):
+    monkeypatch.setattr(archives, "MAX_UNPACKED_BYTES", 1000)
+    zipped(ann, {"long": "." * (before - 100), "login": "." * 100 + KEY})
+    zipped(ann, {"long": "." * before, ".env": "A=1"}, "by-name.zip")
+    ann.then("true")
+    assert ann.files == ({"all.zip"} if is_sent else set())
+
+
+@pytest.mark.slow
+def test_the_search_of_an_archive_does_not_count_as_your_read(ann: Folder) -> None:
+    zipped(ann, {"plan": "swim"})
+    path = os.fsencode(ann.folder / "all.zip")
+    mark_unread([path])
+    if not is_unread(os.stat(path)):
+        pytest.skip("this disk doesn't record reads")
+    ann.then("true")
+    assert is_unread(os.stat(path))
 
 
 def test_a_private_key_in_the_der_format_stays_out(ann: Folder) -> None:
