@@ -1,6 +1,6 @@
 """The three versions of something that a merge compares."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import Generic, NamedTuple, TypeVar
 
 T_co = TypeVar("T_co", covariant=True)
@@ -26,3 +26,9 @@ class Versions(NamedTuple, Generic[T_co]):  # noqa: UP046
     def map[U](self, function: Callable[[T_co], U]) -> Versions[U]:
         """Apply a function to each version."""
         return Versions(function(self.base), function(self.ours), function(self.theirs))
+
+
+def joined_texts(parts: Iterable[bytes | Versions[bytes]]) -> Versions[bytes]:
+    """Return each version of a text that consists of shared and disputed parts."""
+    versions = [Versions(part, part, part) if isinstance(part, bytes) else part for part in parts]
+    return Versions(*(b"".join(part[n] for part in versions) for n in range(3)))

@@ -6,13 +6,14 @@ As in dropped_edits.py, ours is the side that you take, and theirs the one you r
 """
 
 from collections.abc import Iterator
+from functools import partial
 from typing import Any
 
 from pyvcs.merge.json.equality import ValueKeys, equal_values
 from pyvcs.merge.json.items.match_items import id_members
 from pyvcs.merge.json.lists.cards_once import Card, cards_of, is_outline, name_of_card
 from pyvcs.merge.json.pointer import join_pointer
-from pyvcs.merge.json.value import ABSENT, SideValue
+from pyvcs.merge.json.value import ABSENT, SideValue, without_items
 from pyvcs.merge.json.write_json import dump_json
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.versions import Versions
@@ -63,17 +64,9 @@ def _edits(values: Versions[Any], keys: ValueKeys) -> Iterator[str]:
         any(cards_of(each, keys)) for each in values
     ):
         return  # To add, rename or delete a list of cards is a part of the moves.
-    base, ours, theirs = (_without_cards(value, keys) for value in values)
+    base, ours, theirs = (without_items(v, partial(name_of_card, keys=keys)) for v in values)
     if equal_values(base, ours) and not equal_values(base, theirs):
         yield ""
-
-
-def _without_cards(value: Any, keys: ValueKeys) -> Any:
-    if isinstance(value, list):
-        return [_without_cards(item, keys) for item in value if not name_of_card(item, keys)]
-    if isinstance(value, dict):
-        return {key: _without_cards(member, keys) for key, member in value.items()}
-    return value
 
 
 def _label(card: Card) -> str:

@@ -15,7 +15,7 @@ from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.items.match_items import identity_of
 from pyvcs.merge.json.items.name_items import name_items
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, members_of
-from pyvcs.merge.json.value_conflict import ValueConflict, ValueConflicts, by_step, take
+from pyvcs.merge.json.value_conflict import ValueConflict, ValueConflicts, by_step, choices_of, take
 from pyvcs.merge.json.value_rules import NO_RULE
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.sequence.diff3 import diff3
@@ -49,10 +49,10 @@ def narrow(merged: Json, conflicts: ValueConflicts, base: SideValue) -> Narrowed
     """
     at_top = [conflict for conflict in conflicts if not conflict.path]
     if any(conflict.kind is ConflictKind.MOVE for conflict in conflicts):  # It changes two lists.
-        values = [take(merged, choices) for choices in _choices(conflicts)]
+        values = [take(merged, choices) for choices in choices_of(conflicts)]
         return Narrowed(values, _inner_differences(values))
     if not all(conflict.is_order for conflict in at_top):
-        values = [take(merged, choices) for choices in _choices(conflicts)]
+        values = [take(merged, choices) for choices in choices_of(conflicts)]
         is_review = all(conflict.is_review for conflict in at_top)
         return Narrowed(values, _differences(values) if is_review else None)
     if not conflicts or not isinstance(merged, (dict, list)):
@@ -63,19 +63,11 @@ def narrow(merged: Json, conflicts: ValueConflicts, base: SideValue) -> Narrowed
         narrow(value, inner.get(str(key), ()), old)
         for (key, value), old in zip(members_of(merged), base_members, strict=True)
     ]
-    orders = [_order(choices, base_members) for choices in _choices(at_top)]
+    orders = [_order(choices, base_members) for choices in choices_of(at_top)]
     reordered: set[int] = set()
     for conflict in at_top:
         reordered.update(range(min(conflict.items), max(conflict.items) + 1))
     return _joined(merged, members, orders, reordered)
-
-
-def _choices(conflicts: Sequence[ValueConflict]) -> list[list[tuple[ValueConflict, Any]]]:
-    """Return the resolutions that take base, those that take ours, and those that take theirs."""
-    take_base = [(conflict, conflict.base) for conflict in conflicts]
-    take_ours = [(conflict, conflict.sides[0]) for conflict in conflicts]
-    take_theirs = [(conflict, conflict.sides[1]) for conflict in conflicts]
-    return [take_base, take_ours, take_theirs]
 
 
 def _in_base(merged: dict[str, Json] | list[Json], base: SideValue) -> list[SideValue]:

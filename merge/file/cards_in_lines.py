@@ -15,9 +15,9 @@ from collections.abc import Iterable
 from pyvcs.merge.json.items.match_items import PERMANENT_IDS
 from pyvcs.merge.result import Chunk, ChunkKind
 from pyvcs.merge.sequence.myers import common_prefix, common_suffix
-from pyvcs.merge.text.conflict_markers import Labels, MarkerBlock, Text, as_block
+from pyvcs.merge.text.conflict_markers import Labels, Text, as_block
 from pyvcs.merge.text.lines import split_lines
-from pyvcs.merge.versions import Versions
+from pyvcs.merge.versions import Versions, joined_texts
 
 type _Id = tuple[bytes, bytes]
 """A field and its value."""
@@ -34,14 +34,14 @@ def with_cards_once(text: Text, versions: Versions[bytes], labels: Labels, *, mo
     old = _old_ids(versions)
     if not old and not moved:
         return text
-    parts = list(map(_versions_of, text))
-    if any(_among(old, head) != old for head in _joined(parts).heads):
+    parts = [part if isinstance(part, bytes) else part.texts for part in text]
+    if any(_among(old, head) != old for head in joined_texts(parts).heads):
         return _one_conflict(versions, labels)
-    if not moved and all(_among(old, part.ours) == _among(old, part.theirs) for part in parts):
+    blocks = {index: part for index, part in enumerate(parts) if isinstance(part, Versions)}
+    if not moved and all(_among(old, it.ours) == _among(old, it.theirs) for it in blocks.values()):
         return text
-    blocks = [index for index, part in enumerate(text) if isinstance(part, MarkerBlock)]
-    start, end = blocks[0], blocks[-1] + 1  # Any of them may have other lines of a moved card.
-    return [*text[:start], *_one_conflict(_joined(parts[start:end]), labels), *text[end:]]
+    start, end = min(blocks), max(blocks) + 1  # Any of them may have other lines of a moved card.
+    return [*text[:start], *_one_conflict(joined_texts(parts[start:end]), labels), *text[end:]]
 
 
 def keep_cards(before: Iterable[bytes], after: Iterable[bytes]) -> bool:
@@ -67,16 +67,6 @@ def _count_ids(text: bytes) -> Counter[_Id]:
     [(b'id', b'a'), (b'id', b'7')]
     """
     return Counter((key, value.strip()) for key, value in _ID.findall(_COMMENT.sub(b"", text)))
-
-
-def _versions_of(part: bytes | MarkerBlock) -> Versions[bytes]:
-    if isinstance(part, bytes):
-        return Versions(part, part, part)
-    return Versions(b"".join(part.base.lines) if part.base else b"", *part.contents)
-
-
-def _joined(parts: list[Versions[bytes]]) -> Versions[bytes]:
-    return Versions(*(b"".join(part[version] for part in parts) for version in range(3)))
 
 
 def _one_conflict(texts: Versions[bytes], labels: Labels) -> Text:

@@ -34,7 +34,7 @@ from pyvcs.merge.json.pointer_map import PointerMap
 from pyvcs.merge.json.toml_keys import TomlKeys
 from pyvcs.merge.json.toml_tables import without_rival_keys
 from pyvcs.merge.json.value import ABSENT, Json
-from pyvcs.merge.json.value_conflict import ValueConflict, inside, shown_at, take
+from pyvcs.merge.json.value_conflict import ValueConflict, choices_of, inside, shown_at, take
 from pyvcs.merge.json.value_rules import NO_RULE, FileRules, PointerPattern, ValueRule
 from pyvcs.merge.json.walk import MergedValue
 from pyvcs.merge.result import ConflictKind, SideName
@@ -117,10 +117,10 @@ def sides_by_value(
     rules = with_toml_keys(rules, documents)
     spelled = zip(documents, with_spellings(documents, rules), strict=True)
     merged = _merge_values(_Documents(*(replace(d, value=v) for d, v in spelled)), rules, None)
-    choices = ([(c, (c.base, *c.sides)[n]) for c in merged.conflicts] for n in range(3))
+    choices = choices_of(merged.conflicts)
     values = [without_spellings(cast("Json", take(merged.value, own))) for own in choices]
     for n in range(3) if rules.toml_keys is not None else ():
-        kept = [c.path for c in merged.conflicts if (c.base, *c.sides)[n] is not ABSENT]
+        kept = [conflict.path for conflict, side in choices[n] if side is not ABSENT]
         values[n] = without_rival_keys(rules, values[n], documents[n].value, kept)
     for side in (0, 1) if _may_have_aliases(versions) else ():
         like = [texts.heads[1 - side]]

@@ -35,13 +35,11 @@ from pyvcs.merge.json.value_conflict import (
     ValueConflict,
     ValueConflicts,
     below,
+    choices_of,
     inside,
     moves_in,
 )
-from pyvcs.merge.json.value_rules import (
-    FileRules,
-    Path,
-)
+from pyvcs.merge.json.value_rules import FileRules, Path
 from pyvcs.merge.json.walk import JsonMerge, MergedValue
 from pyvcs.merge.result import ConflictKind, SideName
 from pyvcs.merge.versions import Versions
@@ -194,8 +192,7 @@ def _can_make_moves(merged: MergedValue) -> bool:
 
     Ann drags B into A, and Bob drags A into B. If A isn't recognized, B would end up inside itself.
     """
-    for side in (0, 1):
-        moves = moves_in((each, each.sides[side]) for each in merged.conflicts)
+    for moves in map(moves_in, choices_of(merged.conflicts).heads):
         if moves and unmade_moves(Addresses(with_moves(merged.value, moves)), moves):
             return False
     return True

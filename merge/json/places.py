@@ -15,7 +15,8 @@ from typing import Any, NamedTuple
 from pyvcs.merge.json.address import Addresses, Path, is_card
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.items.match_items import card_name
-from pyvcs.merge.json.value import ABSENT, Json
+from pyvcs.merge.json.pointer import join_pointer, set_pointer
+from pyvcs.merge.json.value import ABSENT, Json, without_items
 
 
 class Move(NamedTuple):
@@ -109,14 +110,14 @@ def _with_list(document: Addresses, place: Any, model: Addresses | None) -> Addr
     if depth is None or not _is_gone(document, place[: depth + 1]):
         return None
     path, outer = model.locate(place[: depth + 1])
-    emptied = _replaced(outer, model.locate(place).path[len(path) :], [])
-    restored = _without_known_cards(emptied, document)
+    emptied = set_pointer(outer, join_pointer(model.locate(place).path[len(path) :]), [])
+    restored = without_items(emptied, document.has_record)  # These cards have moved out of it.
     if not isinstance(place[depth], str):
         return _with_item(document, restored, path, model)
     at, parent = document.locate(place[:depth])
     if not isinstance(parent, dict):
         return None
-    return Addresses(_replaced(document.document, at, parent | {place[depth]: restored}))
+    return Addresses(set_pointer(document.document, join_pointer((*at, place[depth])), restored))
 
 
 def _is_gone(document: Addresses, address: Sequence[Json]) -> bool:
@@ -137,17 +138,8 @@ def _with_item(document: Addresses, item: Json, path: Path, model: Addresses) ->
     old: Any = model.locate(place).value
     keys = ValueKeys()
     index = _index_after([card_name(each, keys) for each in items], old, int(path[-1]), keys)
-    return Addresses(_replaced(with_list.document, at, [*items[:index], item, *items[index:]]))
-
-
-def _without_known_cards(value: Json, document: Addresses) -> Json:
-    """Leave out the cards that a document has, because they have moved out of this value."""
-    if isinstance(value, dict):
-        return {key: _without_known_cards(member, document) for key, member in value.items()}
-    if isinstance(value, list):
-        items = (item for item in value if not document.has_record(item))
-        return [_without_known_cards(item, document) for item in items]
-    return value
+    items = [*items[:index], item, *items[index:]]
+    return Addresses(set_pointer(with_list.document, join_pointer(at), items))
 
 
 def _with_cards(items: list[Json], cards: Sequence[tuple[Json, Move]]) -> list[Json]:
@@ -174,12 +166,3 @@ def _index_after(names: list[Hashable], old: list[Json], old_index: int, keys: V
     present = set(names)
     above = (card_name(old[index], keys) for index in reversed(range(old_index)))
     return next((names.index(name) + 1 for name in above if name in present), 0)
-
-
-def _replaced(value: Any, path: Path, new: Json) -> Any:
-    if not path:
-        return new
-    if isinstance(value, dict):
-        return value | {path[0]: _replaced(value[path[0]], path[1:], new)}
-    index = int(path[0])
-    return [*value[:index], _replaced(value[index], path[1:], new), *value[index + 1 :]]

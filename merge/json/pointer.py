@@ -40,7 +40,7 @@ def split_pointer(pointer: str) -> list[str]:
     return [token.replace("~1", "/").replace("~0", "~") for token in pointer[1:].split("/")]
 
 
-def resolve_pointer(document: Json, pointer: str) -> SideValue:
+def resolve_pointer(document: SideValue, pointer: str) -> SideValue:
     """Return the value at a pointer, or ABSENT."""
     value = document
     for token in split_pointer(pointer):
@@ -53,7 +53,7 @@ def resolve_pointer(document: Json, pointer: str) -> SideValue:
     return value
 
 
-def set_pointer(document: Json, pointer: str, new: SideValue) -> Json:
+def set_pointer(document: SideValue, pointer: str, new: SideValue) -> Json:
     """Return a copy of a document with `new` at a pointer; ABSENT removes the value there.
 
     The index after the last item of a list appends. Raises KeyError if the pointer leads nowhere,

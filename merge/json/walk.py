@@ -20,17 +20,9 @@ from pyvcs.merge.json.rule_fit import (
     why_inapplicable,
 )
 from pyvcs.merge.json.value import ABSENT, Json, Missing, SideValue
-from pyvcs.merge.json.value_conflict import (
-    ValueConflict,
-    ValueConflicts,
-)
+from pyvcs.merge.json.value_conflict import ValueConflict, ValueConflicts
 from pyvcs.merge.json.value_merge import Origins, SettledByRule, ValueMerge, is_list_item
-from pyvcs.merge.json.value_rules import (
-    NEVER_TRIVIAL,
-    FileRules,
-    Path,
-    ValueRule,
-)
+from pyvcs.merge.json.value_rules import NEVER_TRIVIAL, FileRules, Path, ValueRule
 from pyvcs.merge.result import ConflictKind, SideName
 from pyvcs.merge.sequence.diff3 import diff3
 from pyvcs.merge.text.merge_words import added_twice, has_more_of

@@ -12,11 +12,7 @@ from pyvcs.errors import InvalidDocument
 from pyvcs.merge.file.merged_file import MergedFile
 from pyvcs.merge.json.value_rules import FileRules, PointerPattern, ValueRule
 from pyvcs.merge.rules.rules import declared_key
-from pyvcs.merge.suggestions.new_identity import (
-    IdentityRule,
-    Key,
-    settles_cells,
-)
+from pyvcs.merge.suggestions.new_identity import IdentityRule, Key, settles_cells
 from pyvcs.merge.table.by_key import RowsByKey
 from pyvcs.merge.table.guess_key import has_renumbered_rows, key_to_propose
 from pyvcs.merge.table.keyed_table import KeyedTable

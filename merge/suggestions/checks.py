@@ -10,13 +10,7 @@ lazy from pyvcs.merge.documents.document import Document
 lazy from pyvcs.merge.suggestions.check_lock_file import lock_file_faults
 
 
-def with_checks(
-    path: bytes,
-    merged: MergedFile,
-    *,
-    ours: bytes,
-    theirs: bytes,
-) -> MergedFile:
+def with_checks(path: bytes, merged: MergedFile, *, ours: bytes, theirs: bytes) -> MergedFile:
     """Return a clean merge with a conflict for each failed check. Other merges stay as they are."""
     if not merged.is_clean or merged.content in (ours, theirs):
         return merged
@@ -25,11 +19,7 @@ def with_checks(
 
 
 def failed_checks(
-    path: bytes,
-    merged: bytes,
-    *,
-    sides: Sequence[bytes],
-    parsed: Sequence[Document] = (),
+    path: bytes, merged: bytes, *, sides: Sequence[bytes], parsed: Sequence[Document] = ()
 ) -> tuple[FileConflict, ...]:
     """Return a conflict of the kind CHECK for each fault that a merge has, and no side.
 

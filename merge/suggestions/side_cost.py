@@ -36,7 +36,7 @@ from pyvcs.merge.table.assumed import is_cautious
 from pyvcs.merge.table.dialect import dialect_of
 from pyvcs.merge.text.lines import differ_in_encoding
 from pyvcs.merge.text.merge_sentences import sentences_in_conflict
-from pyvcs.merge.versions import Versions
+from pyvcs.merge.versions import Versions, joined_texts
 
 type Parts = Sequence[bytes | Versions[bytes]]
 """The merged lines of a file, and its conflicts between them."""
@@ -85,12 +85,7 @@ def choice_in(
 
     if all(isinstance(part, bytes) for part in merged.text):
         return Choice(path, rules, [oriented(*texts)])
-    parts = [
-        part
-        if isinstance(part, bytes)
-        else oriented(b"".join(part.base.lines) if part.base else b"", *part.contents)
-        for part in merged.text
-    ]
+    parts = [part if isinstance(part, bytes) else oriented(*part.texts) for part in merged.text]
     return Choice(path, rules, parts, originals=texts)
 
 
@@ -116,7 +111,7 @@ def _cost_of_values(choice: Choice) -> SideCost:
 
 def _cost_of_lines(choice: Choice) -> SideCost:
     path, rules = choice.path, choice.rules
-    texts = _joined(choice.parts)
+    texts = joined_texts(choice.parts)
     readable = in_one_encoding(texts)
     file_format = merge_format(path, rules)
     is_exempt = rules.driver in ("always-review", "binary") or is_lock_file(path)
@@ -125,7 +120,7 @@ def _cost_of_lines(choice: Choice) -> SideCost:
     if file_format == "table":
         return _cost_of_rows(choice)
     if file_format in BY_VALUE:
-        conflicts = _joined([part for part in choice.parts if isinstance(part, Versions)] or [b""])
+        conflicts = joined_texts(part for part in choice.parts if isinstance(part, Versions))
         dropped = dropped_from_document(file_format, readable, rules, choice.originals, conflicts)
         return SideCost(dropped, {})
     is_whole_file = len(choice.parts) == 1
@@ -145,9 +140,9 @@ def _cost_of_rows(choice: Choice) -> SideCost:
     parts = list(map(_unless_about_a_move, choice.parts))
     everywhere = list(map(_unless_about_a_move, choice.everywhere)) or parts
     conflicts = [part for part in everywhere if isinstance(part, Versions)]
-    if not conflicts or _is_narrow(_joined(conflicts), choice.rules):
+    if not conflicts or _is_narrow(joined_texts(conflicts), choice.rules):
         return SideCost([], {})
-    texts = _joined(everywhere)
+    texts = joined_texts(everywhere)
     key: Key = ()
     with suppress(InvalidDocument):
         key = stable_key(choice.path, texts, choice.rules)
@@ -157,7 +152,7 @@ def _cost_of_rows(choice: Choice) -> SideCost:
         part.ours if isinstance(part, Versions) and _is_narrow(part, choice.rules) else part
         for part in parts
     ]
-    return SideCost(dropped_from_table(in_one_encoding(_joined(wide)), key), {})
+    return SideCost(dropped_from_table(in_one_encoding(joined_texts(wide)), key), {})
 
 
 def _unless_about_a_move(part: bytes | Versions[bytes]) -> bytes | Versions[bytes]:
@@ -175,7 +170,7 @@ def _dropped_by_answer(choice: Choice, parts: Parts, everywhere: Parts, key: Key
     The rest of a renumbering may look like an ordinary conflict, in which no side is refused. So
     the last answer that can see the renumbering is refused for all that its side drops.
     """
-    dropped = dropped_from_table(in_one_encoding(_joined(everywhere)), key)
+    dropped = dropped_from_table(in_one_encoding(joined_texts(everywhere)), key)
     if parts == everywhere:
         return dropped
     theirs_elsewhere: list[bytes | Versions[bytes]] = []
@@ -187,7 +182,7 @@ def _dropped_by_answer(choice: Choice, parts: Parts, everywhere: Parts, key: Key
         else:
             theirs_elsewhere.append(part)
             remaining.append(part if isinstance(part, bytes) else part.ours)
-    lost_anyway = set(dropped_from_table(in_one_encoding(_joined(theirs_elsewhere)), key))
+    lost_anyway = set(dropped_from_table(in_one_encoding(joined_texts(theirs_elsewhere)), key))
     if names := [name for name in dropped if name in lost_anyway]:
         return names
     is_refused_later = _cost_of_rows(choice._replace(parts=remaining, everywhere=())).dropped
@@ -205,8 +200,3 @@ def _is_narrow(rows: Versions[bytes], rules: FileRules) -> bool:
         return False  # Lines that end with a carriage return alone only pass for one row.
     dialect = dialect_of(rows)
     return all(len(dialect.rows(text)) <= 1 for text in rows)
-
-
-def _joined(parts: Parts) -> Versions[bytes]:
-    versions = [Versions(part, part, part) if isinstance(part, bytes) else part for part in parts]
-    return Versions(*map(b"".join, zip(*versions, strict=True)))

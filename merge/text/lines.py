@@ -9,6 +9,7 @@ from codecs import BOM_UTF8
 from collections.abc import Iterable, Sequence
 from io import BytesIO
 
+from pyvcs.errors import InvalidDocument
 from pyvcs.merge.sequence.matching import matched_runs
 
 LF = b"\n"
@@ -74,12 +75,15 @@ def with_line_ending(content: bytes, ending: bytes) -> bytes:
 def decode_text(content: bytes) -> str:
     r"""Return a text without its byte order mark, with LF as line ending.
 
-    Raises UnicodeDecodeError unless it is in UTF-8.
+    Raises InvalidDocument unless it is in UTF-8.
 
     >>> decode_text("café\r\n".encode("utf-8-sig"))
     'café\n'
     """
-    return content.decode("utf-8-sig").replace("\r\n", "\n")
+    try:
+        return content.decode("utf-8-sig").replace("\r\n", "\n")
+    except UnicodeDecodeError as error:
+        raise InvalidDocument(f"not UTF-8 at byte {error.start:,}") from None
 
 
 def encode_merged(text: str, *, base: bytes, ours: bytes, theirs: bytes) -> bytes:

@@ -117,13 +117,8 @@ def _load(path: bytes, content: bytes, name: str) -> Any:
     """Return the data of a document. For YAML and TOML, `parse_document` follows the layout."""
     if name not in ("yaml", "toml"):
         return parse_document(path, content, name).value
-    try:
-        text = decode_text(content)
-    except UnicodeDecodeError as error:
-        raise InvalidDocument(f"not UTF-8 at byte {error.start:,}") from None
-    if name == "toml":
-        return load_toml(text, parse_float=str)
-    return load_yaml_data(text)
+    text = decode_text(content)
+    return load_toml(text, parse_float=str) if name == "toml" else load_yaml_data(text)
 
 
 def _rows(table: KeyedTable, wanted: Collection[str]) -> tuple[Collection[str], Any]:

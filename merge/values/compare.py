@@ -35,7 +35,6 @@ def compare(
     `is_reversed` to `old`. Raises InvalidDocument if a version has no values.
     """
     selectors = [Selector.parse(pointer) for pointer in selected]
-    # Each of the two formats needs only its own parser.
     if format_of(path) == "table":
         if is_binary(old or b"") or is_binary(new or b""):
             raise InvalidDocument(

@@ -32,13 +32,7 @@ from pyvcs.merge.table.respelling import gist
 from pyvcs.merge.table.saved_form import in_one_form
 from pyvcs.merge.text.lines import LF, differ_in_encoding
 from pyvcs.merge.values.change import Change
-from pyvcs.merge.values.match_records import (
-    KeyKind,
-    Matches,
-    Pair,
-    Record,
-    match_records,
-)
+from pyvcs.merge.values.match_records import KeyKind, Matches, Pair, Record, match_records
 from pyvcs.merge.values.selector import Selector, fits, is_pattern, literal, name_in, step_for
 from pyvcs.merge.versions import Versions
 

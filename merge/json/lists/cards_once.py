@@ -19,7 +19,14 @@ from pyvcs.merge.json.lists.doubled_items import is_copy
 from pyvcs.merge.json.lists.moved_items import with_values
 from pyvcs.merge.json.pointer import join_pointer, resolve_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
-from pyvcs.merge.json.value_conflict import ValueConflict, ValueConflicts, below, shown_at, take
+from pyvcs.merge.json.value_conflict import (
+    ValueConflict,
+    ValueConflicts,
+    below,
+    choices_of,
+    shown_at,
+    take,
+)
 from pyvcs.merge.json.value_merge import ValueMerge
 from pyvcs.merge.json.value_rules import Path
 from pyvcs.merge.result import ConflictKind
@@ -146,8 +153,8 @@ def keeping_cards(
         inner = [each for each in conflicts if each.path[: len(steps)] == steps]
         others = tuple(each for each in conflicts if each.path[: len(steps)] != steps)
         sides = []
-        for side, written in enumerate(own.heads):
-            taken: Any = take(value, [(each, each.sides[side]) for each in inner])
+        for choices, written in zip(choices_of(inner).heads, own.heads, strict=True):
+            taken: Any = take(value, choices)
             merged = resolve_pointer(taken, join_pointer(path))
             sides.append(_side(merged, written, own, keys))
         conflict = ValueConflict((), ConflictKind.VALUE, own.base, (sides[0], sides[1]))

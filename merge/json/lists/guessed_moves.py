@@ -23,7 +23,7 @@ from pyvcs.merge.json.lists.doubled_items import is_copy
 from pyvcs.merge.json.lists.moved_items import ItemMove, MovableItem, movable_items
 from pyvcs.merge.json.pointer import join_pointer, resolve_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, all_values, members_of
-from pyvcs.merge.json.value_conflict import ValueConflicts, take
+from pyvcs.merge.json.value_conflict import ValueConflicts, choices_of, take
 from pyvcs.merge.json.value_merge import ValueMerge
 from pyvcs.merge.json.value_rules import ITEM_ITSELF, FileRules, Path, PointerPattern, ValueRule
 from pyvcs.merge.result import ConflictKind
@@ -198,9 +198,7 @@ def is_at_risk(
     merge: ValueMerge, moves: Sequence[ItemMove], value: Json, conflicts: ValueConflicts
 ) -> bool:
     """Return whether the base or a side of all conflicts loses or doubles a card of both sides."""
-    about_values = [each for each in conflicts if not each.is_order]
-    for version in range(3):
-        choices = [(each, (each.base, *each.sides)[version]) for each in about_values]
+    for choices in choices_of([each for each in conflicts if not each.is_order]):
         copies = movable_items(merge, take(value, choices))
         if any(all(move.heads) and len(copies.get(move.identity, ())) != 1 for move in moves):
             return True

@@ -362,11 +362,7 @@ def order_conflicts(
 
 
 def report_review(
-    merge: ValueMerge,
-    path: Path,
-    matching: Matching,
-    merged: Items,
-    disputed: Collection[Hashable],
+    merge: ValueMerge, path: Path, matching: Matching, merged: Items, disputed: Collection[Hashable]
 ) -> None:
     """Add a review whose sides differ only in the disputed items."""
     base, ours, theirs = sides_of_ambiguity(merge, matching, merged, disputed)

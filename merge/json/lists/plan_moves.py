@@ -18,7 +18,13 @@ from pyvcs.merge.json.lists.moved_items import ItemMove, MovableItem
 from pyvcs.merge.json.places import with_card
 from pyvcs.merge.json.rule_fit import counts_in
 from pyvcs.merge.json.value import ABSENT, Json
-from pyvcs.merge.json.value_conflict import ValueConflict, ValueConflicts, take, with_disputed
+from pyvcs.merge.json.value_conflict import (
+    ValueConflict,
+    ValueConflicts,
+    choices_of,
+    take,
+    with_disputed,
+)
 from pyvcs.merge.json.value_merge import ValueMerge
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.result import ConflictKind
@@ -206,10 +212,8 @@ def review_of_card(
     }
     own = [with_disputed(merged, each, (merged | each).keys() - stay_merged) for each in records]
     is_edited = any(not equal_values(own[0], own[version]) for version in move.movers)
-    is_decided = all(
-        equal_values(own[1 + side], take(merged, [(each, each.sides[side]) for each in conflicts]))
-        for side in (0, 1)
-    )
+    taken = (take(merged, choices) for choices in choices_of(conflicts).heads)
+    is_decided = all(map(equal_values, own[1:], taken))
     if not is_edited or is_decided or equal_values(own[1], own[2]):
         return []
     return [ValueConflict((), ConflictKind.REVIEW, own[0], (own[1], own[2]))]

@@ -17,7 +17,7 @@ from collections.abc import Hashable, Sequence
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.items.match_items import item_ids
 from pyvcs.merge.json.value import Json, members_of
-from pyvcs.merge.json.value_conflict import ValueConflicts, take
+from pyvcs.merge.json.value_conflict import ValueConflicts, choices_of, take
 from pyvcs.merge.json.value_rules import ItemIdentity
 
 
@@ -35,8 +35,8 @@ def has_safe_sides(
     required_strings = _identifying_strings(versions, keys, identity)
     # An order drops and doubles nothing, and applying each one would cost a pass over the list.
     about_values = [conflict for conflict in conflicts if not conflict.is_order]
-    for side in (0, 1):
-        taken = take(merged, [(conflict, conflict.sides[side]) for conflict in about_values])
+    for choices in choices_of(about_values).heads:
+        taken = take(merged, choices)
         assert isinstance(taken, list)
         counts = Counter(map(keys.of, taken))
         dropped = required - counts.keys()

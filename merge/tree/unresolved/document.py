@@ -7,7 +7,6 @@ text, which is how a hunk stores its sides. A missing value has an empty content
 
 from collections import Counter
 from collections.abc import Iterable, Sequence
-from copy import deepcopy
 from functools import cached_property
 
 from pyvcs.errors import InvalidDocument
@@ -23,8 +22,9 @@ from pyvcs.merge.conflicts.value_hunks import (
 )
 from pyvcs.merge.documents.read_document import parse_document
 from pyvcs.merge.documents.resolved_document import document_with_value
-from pyvcs.merge.json.address import Addresses, Location, card_addresses, is_card, locate
+from pyvcs.merge.json.address import Addresses, Location, card_addresses, is_card
 from pyvcs.merge.json.places import Move, unmade_moves, with_card, with_moves
+from pyvcs.merge.json.pointer import join_pointer, set_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.json.value_conflict import ValueConflict, take
 from pyvcs.merge.result import ConflictKind
@@ -132,8 +132,8 @@ def _with_value(
     document: Json, hunk: ConflictHunk, value: SideValue, models: Sequence[Addresses]
 ) -> SideValue:
     """Return a copy of `document` with `value` at a conflict's location; ABSENT on failure."""
-    address = decode_value(hunk.address)
-    path, old = locate(document, address)
+    address, now = decode_value(hunk.address), Addresses(document)
+    path, old = now.locate(address)
     if old is not ABSENT and hunk.kind is ConflictKind.MOVE:
         moves = [Move(address[0], value, models)]
         moved = with_moves(document, moves)
@@ -141,20 +141,16 @@ def _with_value(
     if old is not ABSENT:
         return take(document, [(ValueConflict(path, hunk.kind, old, (old, value)), value)])
     card, *inside = next(card_addresses(address), address)
-    now = Addresses(document)
     if is_card(card) and not inside and value is not ABSENT and now.is_deleted([card]):
         for model in models:
             if model.locate([card]).value is not ABSENT:
                 restored = with_card(now, value, card, model)
                 return restored.document if restored else ABSENT
-    changed = deepcopy(document)
-    parent = locate(changed, address[:-1]).value
-    key = address[-1]
+    (at, parent), key = now.locate(address[:-1]), address[-1]
     # Only a member can be added: an address doesn't say where an item belongs in its list.
     if not isinstance(parent, dict) or not isinstance(key, str) or value is ABSENT:
         return ABSENT
-    parent[key] = value
-    return changed
+    return set_pointer(document, join_pointer((*at, key)), value)
 
 
 def leaves_of_side(hunk: ConflictHunk, content: bytes) -> set[Leaf]:

@@ -149,10 +149,8 @@ class OpenText:
                 yield _Part(Siblings(part), region)
                 continue
             heads = part.contents
-            base = b"".join(part.base.lines) if part.base else b""
-            texts = Versions(base=base, ours=heads.ours, theirs=heads.theirs)
             shown = heads.shown(self.shown_head)
-            yield _Part(Siblings(shown, frozenset(heads), shown), Region(texts))
+            yield _Part(Siblings(shown, frozenset(heads), shown), Region(part.texts))
 
     def _merge_hunks(self, region: Region, saved: AbstractSet[bytes]) -> Siblings[bytes]:
         """Merge a region that has an existing conflict, without losing the lines in `saved`.
