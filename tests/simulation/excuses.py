@@ -26,8 +26,8 @@ EXCUSES = {
     "waiting-move": "`mv` was refused, because that file waits to be written",
     "rewound-branch": "tokens or commits are gone from a branch that somebody has taken back",
     "staged-and-reverted": "a commit left a file modified that was staged, and reverted on disk",
-    "below-disputed-rules": "a commit skipped a new file, because its ignore file is in conflict",
-    "moved-below-disputed-rules": "that file was moved there, so the commit kept its old name",
+    "below-unusable-rules": "a commit skipped a new file below a disputed or emptied ignore file",
+    "moved-below-unusable-rules": "that file was moved there, so the commit kept its old name",
     # Commands that fail, and undo
     "partial-exchange": "a failed sync, fetch or pull has kept the branches or tags that it got",
     "amended-in-a-backup": "a last sync refused an amended commit, after a backup was restored",
