@@ -18,7 +18,8 @@ If the result would mix two encodings, encodings.py converts the versions for a 
 
 If step 1 or 5 objects, a table with a key merges without it, and needs a review. One without a key
 merges by lines, and moved_rows.py makes sure that choosing a side neither drops nor doubles a row.
-row_cards.py helps to refuse different sides in the two conflicts of such a row.
+row_cards.py helps to refuse different sides in the two conflicts of such a row, and
+corrected_keys.py any answer that would lose or double a row with a new key.
 
 While conflicts are open, merge/conflicts/row_hunks.py finds their rows, and
 merge/tree/unresolved/rows.py runs the same steps, but merges those rows with all their sides.

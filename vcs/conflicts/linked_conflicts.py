@@ -1,4 +1,4 @@
-"""Refuse different sides in the stored conflicts of one moved card or row.
+"""Refuse different sides in the stored conflicts of one moved card or row, or of a corrected key.
 
 The answers may come one by one, and each removes its conflict from the conflict file. So the
 earlier versions of that file tell `disputed_cards` which conflicts belong together, and the file
@@ -6,8 +6,8 @@ itself tells how they were answered.
 """
 
 from collections import Counter
-from collections.abc import Hashable, Iterator, Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
+from functools import cache
 from itertools import islice, takewhile
 from typing import NamedTuple
 
@@ -16,7 +16,7 @@ from pyvcs.conflicts.costly_sides import refusal
 from pyvcs.conflicts.file_rules import is_table, key_of_table, rules_of_file
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.conflicts.side_commits import SideCommits
-from pyvcs.errors import InvalidDocument, WouldDropEdits
+from pyvcs.errors import WouldDropEdits
 from pyvcs.merge.conflicts.conflict import ConflictForm, ConflictHunk, OpenConflict
 from pyvcs.merge.conflicts.conflict_file import ConflictFile, parse_conflict_file
 from pyvcs.merge.conflicts.origins import last_change
@@ -36,9 +36,9 @@ from pyvcs.merge.json.lists.disputed_cards import (
     disputed_cards,
 )
 from pyvcs.merge.json.value import ABSENT, Json, all_values
-from pyvcs.merge.table.keyed_table import KeyedTable
+from pyvcs.merge.table.corrected_keys import CorrectedKeys, DisputedKeys
+from pyvcs.merge.table.dialect import Cells
 from pyvcs.merge.table.row_cards import RowCards
-from pyvcs.merge.table.table_pair import TablePair, key_of_pair
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import content_at
 from pyvcs.paths.path_text import in_quotes
@@ -75,9 +75,6 @@ def check_cards(
         answered={conflict.hunk.id for conflict in answered},
         still_open={hunk.id for hunk in file.hunks} - {conflict.hunk.id for conflict in answers},
     )
-    if not is_document and (key := key_of_table(files.replica, files.commit, path)):
-        with suppress(InvalidDocument):
-            _check_keys(files, conflicts, path, KeyedTable(file.text_with({}), key))
     if len(conflicts.hunks) < 2:
         return
     if is_document:
@@ -180,27 +177,58 @@ def _harm_to_table(
             yield card, copies
 
 
-def _check_keys(files: PlannedFiles, conflicts: _Conflicts, path: bytes, shown: KeyedTable) -> None:
-    """Refuse to have a row under two keys, or none, where a "deletion" has corrected its key."""
-    store, commits = files.replica.store, SideCommits(files.replica, files.commit, path)
-    table = KeyedTable(files.read(path) or shown.header, shown.key_names)
-    kept = set(map(table.key_of, table.body))
-    hunks = {shown.key_of(hunk.shown): hunk for hunk in conflicts.hunks.values()}
-    answered = {key for key, hunk in hunks.items() if hunk.id in conflicts.answered}
-    closed = (key for key, hunk in hunks.items() if hunk.id not in conflicts.still_open)
-    deletions = {key: side for key in closed for side in hunks[key].sides if not side.content}
-    for writer in sorted({oid for side in deletions.values() for oid in commits.writers(side)}):
-        parent, *_ = *store.commit(writer).parents, writer
-        texts = (content_at(store, store.commit(oid).tree, path) for oid in (parent, writer))
-        old, new = (KeyedTable(text or shown.header, shown.key_names) for text in texts)
-        gone = deletions.keys() - map(new.key_of, new.body)
-        for n, o in TablePair(old, new, key_of_pair(old, new, shown.key_names)).rows.items():
-            was, now = pair = old.key_of(old.body[o]), new.key_of(new.body[n])
-            is_settled = was in gone and (now in deletions if now in hunks else now in kept)
-            if is_settled and (was in kept) == (now in kept) and not answered.isdisjoint(pair):
-                row = ", whose key is now ".join(in_quotes(b",".join(key)) for key in pair)
-                harm = "duplicate" if was in kept else "lose"
-                raise refusal(path, f"this side would {harm} the row {row}")
+def check_keys(
+    files: PlannedFiles,
+    file: ConflictFile,
+    answers: Mapping[OpenConflict, bytes | None],
+    content: bytes,
+) -> None:
+    """Do `check_cards` for the rows of a table whose declared key a side has corrected."""
+    first = next(iter(answers))
+    key = key_of_table(files.replica, files.commit, first.path)
+    if file.form is not ConflictForm.LINES or not key:
+        return
+    disputed = DisputedKeys(file.text_with({}), key)
+
+    def keys_of(hunk: ConflictHunk) -> set[Cells]:
+        return disputed.of(hunk.base, hunk.contents)
+
+    taken = (c.hunk for c, answer in answers.items() if answer in (c.hunk.base, *c.hunk.contents))
+    if answered := list(filter(None, map(keys_of, taken))):
+        hunks = (hunk for each in (*_earlier_files(files, first), file) for hunk in each.hunks)
+        sides, guessed = _tables_of_sides(files, first.path, file, filter(keys_of, hunks))
+        rest = file.without({conflict.hunk.id for conflict in answers}).hunks
+        still_open = {each for hunk in rest for each in keys_of(hunk)}
+        if harm := CorrectedKeys(key, sides, guessed).harm(content, answered, still_open):
+            raise refusal(first.path, harm)
+
+
+def _tables_of_sides(
+    files: PlannedFiles, path: bytes, file: ConflictFile, hunks: Iterable[ConflictHunk]
+) -> tuple[dict[bytes, set[bytes]], set[bytes]]:
+    """Return the table of each writer with those it came from, and the ones that are guessed.
+
+    No conflict has the old key of a row that only one side has changed, so we need the history.
+    """
+    replica, store = files.replica, files.replica.store
+    commits = SideCommits(replica, files.commit, path)
+    text_in = cache(lambda oid: content_at(store, store.commit(oid).tree, path) or b"")
+    sides: dict[bytes, set[bytes]] = {}
+    guessed = set()
+    for rivals in {tuple(side.origins for side in h.sides): h.sides for h in hunks}.values():
+        oids = [oid for side in rivals for oid in commits.writers(side)]
+        bases = replica.history.merge_bases(oids[:1], oids[1:]) if oids[1:] else ()
+        for side in rivals:
+            own = commits.writers(side)
+            texts = list(map(text_in, own))
+            if side.origins and not own:  # An uncommitted edit is only left in its conflicts.
+                same = ((h.id, by_same_writer(replica, h.sides, side)) for h in file.hunks)
+                texts = [file.text_with({id_: found[0].content for id_, found in same if found})]
+                guessed.update(texts)
+            parents = [parent for oid in own or oids for parent in store.commit(oid).parents[:1]]
+            for text in texts:
+                sides.setdefault(text, set()).update(map(text_in, (*bases, *parents)))
+    return sides, guessed
 
 
 def _earlier_files(files: PlannedFiles, conflict: OpenConflict) -> Iterator[ConflictFile]:

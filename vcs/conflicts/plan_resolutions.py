@@ -51,7 +51,7 @@ from pyvcs.paths.tree_paths import folder_of, folders_above
 from pyvcs.queries.revision import commits_of_side
 from pyvcs.replica import Replica
 lazy from pyvcs.conflicts.costly_sides import check_cards_in_lines, check_sides
-lazy from pyvcs.conflicts.linked_conflicts import check_cards
+lazy from pyvcs.conflicts.linked_conflicts import check_cards, check_keys
 
 type SideChoice = Literal["base", "ours", "theirs", "both"]
 """A side by its role. choose_sides.py selects one by its number or its author instead."""
@@ -187,7 +187,7 @@ def plan_resolutions(
 
     Raises Refused if a file is ignored, or if the chosen lines would make a data file invalid.
     Without `force`, it also refuses a side that would drop edits that nobody disputes, or that
-    would lose or double a moved card, together with the answer to its other conflict.
+    would lose or double a moved card or a row with a corrected key, together with earlier answers.
     """
     sides = {each: _stored(each, new) for each, new in chosen.items() if new is not None}
     remaining = remaining or {}
@@ -214,7 +214,9 @@ def plan_resolutions(
             if group[0].form in (ConflictForm.VALUES, ConflictForm.LINES):
                 answers = {conflict: checked.get(conflict) for conflict in group}
                 content = files.read(group[0].path) or b""
-                check_cards(files, conflict_file_of(files, group[0]), answers, content)
+                file = conflict_file_of(files, group[0])
+                check_cards(files, file, answers, content)
+                check_keys(files, file, answers, content)
     about_paths = {
         conflict: content
         for conflict, content in chosen.items()

@@ -1,9 +1,11 @@
 """Tables with a declared key merge by cells. In these tables, `|` ends a line."""
 
+from itertools import product
+
 import pytest
 
 from pyvcs.errors import Refused
-from pyvcs.merge import Merged, merge_file
+from pyvcs.merge import Merged, Side, merge_file
 
 BASE = "id,en,de|a,yes,|b,no,|"
 
@@ -214,3 +216,53 @@ def test_rows_that_lose_their_zeros_keep_the_order_of_the_other_side() -> None:
     theirs = "id,name,qty|012,elm,3|010,ash,1|77,oak,4|011,box,2|"
     merged = merge(STOCK, STOCK.replace("|0", "|"), theirs)
     assert text_of(merged.value) == theirs.replace("|0", "|")
+
+
+def outcomes(*versions: str) -> list[str]:
+    """Return for all choices of sides, from ours to theirs, the rows or the harm of a refusal."""
+    base, ours, theirs = (STOCK.replace("011,box,2|", rows) for rows in versions)
+    base, ours, theirs = (text.replace("|", "\n").encode() for text in (base, ours, theirs))
+    merged = merge_file(
+        "a.csv", base=base, ours=ours, theirs=theirs, rules={"": {"identity": "id"}}
+    )
+    found = []
+    for sides in map(iter, product((0, 1), repeat=len(merged.conflicts))):
+        try:
+            rows = merged.take(lambda each, sides=sides: each.sides[next(sides)]).decode().split()
+            found.append("+".join(sorted(set(rows) - {"id,name,qty", "010,ash,1", "012,elm,3"})))
+        except Refused as error:
+            found.append(error.message.split()[3])
+    return found
+
+
+@pytest.mark.parametrize(
+    ("base", "ours", "theirs", "expected"),
+    [
+        ("011,box,2|", "101,box,2|", "011,box,2|101,oak,7|", "101,box,2 lose"),
+        ("010,box,2|", "101,box,2|", "010,box,2|101,oak,7|", "101,box,2 lose"),
+        (",box,2|", "101,box,2|", ",box,2|101,oak,7|", "101,box,2 lose"),
+        ("011,box,2|", "101,box,8|", "011,box,5|", "101,box,8 duplicate"),
+        ("011,box,2|", "101,box,2|", "777,box,2|", "101,box,2 duplicate lose 777,box,2"),
+        ("011,box,2|", "101,box,2|", "101,oak,7|", "101,box,2 101,oak,7"),
+        ("011,box,2|", "101,box,2|", "101,box,5|", "101,box,2 101,box,5"),
+        ("011,box,2|", "101,box,2|", "", "101,box,2 "),
+        ("011,box,2|", "101,oak,2|", "011,box,5|", "101,oak,2 011,box,5+101,oak,2"),
+        ("1,box,2|2,oak,7|", "3,box,2|2,oak,7|", "1,box,2|3,oak,7|", "lose lose"),
+        (
+            *("011,box,2|", "11,box,2|", "011,box,5|11,oak,7|"),
+            "11,box,2 duplicate lose 011,box,5+11,oak,7",
+        ),
+    ],
+)
+def test_no_sides_double_or_lose_a_row_with_a_corrected_key(base, ours, theirs, expected) -> None:
+    assert outcomes(base, ours, theirs) == expected.split(" ")
+
+
+def test_the_base_cannot_lose_a_row_with_a_corrected_key_unless_you_insist() -> None:
+    base = b"id,name\n1,ash\n"
+    versions = {"base": base, "ours": b"id,name\n2,ash\n", "theirs": base + b"2,oak\n"}
+    merged = merge_file("a.csv", **versions, rules={"": {"identity": "id"}})
+    with pytest.raises(Refused, match="lose the row '1'"):
+        merged.take("base")
+    assert merged.take(lambda each: Side(each.theirs)) == b"id,name\n2,oak\n"
+    assert merged.take(lambda each: each.ours + b"3,oak\n") == b"id,name\n2,ash\n3,oak\n"

@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 import pytest
 
+from pyvcs.errors import Refused
 from pyvcs.merge import Merged, merge_file
 
 
@@ -164,9 +165,9 @@ def test_a_disputed_column_gives_a_new_row_no_cell_of_the_one_that_it_replaced()
 
 
 def test_new_keys_for_all_rows_do_not_empty_a_new_column() -> None:
-    assert not merge(
-        BIRDS, RINGED, "bird,wood|b-wren,oak|b-rook,elm|b-kite,ash|", key="bird"
-    ).is_clean
+    """It is a conflict, and the side with the column would have each bird under both keys."""
+    with pytest.raises(Refused, match="duplicate the row 'wren'"):
+        merge(BIRDS, RINGED, "bird,wood|b-wren,oak|b-rook,elm|b-kite,ash|", key="bird")
 
 
 @pytest.mark.parametrize(

@@ -6,6 +6,7 @@ import pytest
 
 from pyvcs import Identity, Repository
 from pyvcs.errors import Refused
+from support.terminals.terminal import Terminal
 
 pytestmark = pytest.mark.slow
 
@@ -45,7 +46,7 @@ def test_both_halves_of_a_split_conflict_need_the_same_side(tmp_path, names):
         assert answer(repository, *names) == sorted(["010,ash,1", row, "012,elm,9"])
     else:
         with pytest.raises(
-            Refused, match=r"(duplicate|lose) the row '011', whose key is now '101'"
+            Refused, match=r"(duplicate|lose) the row '011', whose key was changed to '101'"
         ):
             answer(repository, *names)
 
@@ -68,3 +69,61 @@ def test_you_can_keep_a_row_that_another_one_has_replaced(tmp_path):
     edit(repository, first, "Ann", "011,box", "101,oak")
     edit(repository, first, "Bob", ",2", ",5")
     assert answer(repository, "Bob") == ["010,ash,1", "011,box,5", "012,elm,3", "101,oak,2"]
+
+
+@pytest.mark.parametrize("first_answer", [0, 1])
+@pytest.mark.parametrize("names", [("Ann", "Bob"), ("Bob", "Ann")], ids="-".join)
+def test_a_refused_answer_leaves_the_other_side_open(tmp_path, names, first_answer):
+    repository, first = started(tmp_path)
+    edit(repository, first, "Ann", "011", "101")
+    edit(repository, first, "Bob", "box,2", "box,5\n101,oak,7")
+    conflict = repository.conflicts()[first_answer]
+    repository.resolve(conflict, side=next(s for s in conflict.sides if s.author.name == names[0]))
+    with pytest.raises(Refused, match=r"(duplicate|lose) the row '011'"):
+        answer(repository, names[1])
+    rows = ["101,box,2"] if names[0] == "Ann" else ["011,box,5", "101,oak,7"]
+    assert answer(repository, names[0]) == sorted(["010,ash,1", "012,elm,3", *rows])
+
+
+def test_a_row_is_followed_through_several_commits(tmp_path):
+    repository, first = started(tmp_path)
+    edit(repository, edit(repository, first, "Ann", "011", "101"), "Ann", ",2", ",8")
+    edit(repository, first, "Bob", "elm,3", "elm,3\n101,oak,7")
+    with pytest.raises(Refused, match="lose the row '011'"):
+        answer(repository, "Bob")
+
+
+def test_a_side_cannot_repeat_a_key_that_was_taken_since(tmp_path):
+    repository, first = started(tmp_path)
+    edit(repository, first, "Ann", "011", "001")
+    merged = edit(repository, first, "Bob", ",2", ",5")
+    edit(repository, merged, "Cid", "id,name,qty", "id,name,qty\n001,oak,7")
+    with pytest.raises(Refused, match="two rows the key '001'"):
+        answer(repository, "Ann")
+    assert answer(repository, "Bob") == ["001,oak,7", "010,ash,1", "011,box,5", "012,elm,3"]
+
+
+@pytest.mark.parametrize("command", ["merge", "stash"])
+@pytest.mark.parametrize("side", ["--ours", "--theirs"])
+def test_a_new_row_cannot_replace_the_one_that_got_its_key(tmp_path, command, side):
+    """After `stash pop`, our side is in no commit."""
+    base = BASE.replace(" ", "\n")
+    corrected, added = base.replace("011", "101"), base + "101,oak,7\n"
+    ours, theirs = (added, corrected) if side == "--ours" else (corrected, added)
+    ann = Terminal.init(tmp_path)
+    ann.commit("base", {"t.csv": base, ".pyvcs.toml": RULES})
+    ann.run("switch", "-c", "topic")
+    ann.commit("theirs", {"t.csv": theirs})
+    ann.run("switch", "main")
+    if command == "merge":
+        ann.commit("ours", {"t.csv": ours})
+        ann.run("merge", "topic", check=False)
+    else:
+        ann.write("t.csv", ours)
+        ann.run("stash")
+        ann.run("switch", "topic")
+        ann.run("stash", "pop", check=False)
+    for choice in (side, "--base"):
+        assert "lose the row '011'" in ann.run("resolve", "t.csv", choice, check=False).err
+    ann.run("resolve", "t.csv", side, "--force")
+    assert "box" not in ann.read("t.csv")

@@ -14,13 +14,15 @@ from pyvcs.merge.file_format import RULES_PATH
 from pyvcs.merge.json.value_conflict import ValueConflict, ValueConflicts
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.result import TEXT_KINDS, SideName
-from pyvcs.merge.rules.rules import rules_for_path
+from pyvcs.merge.rules.rules import declared_key, rules_for_path
 from pyvcs.merge.rules.rules_file import rules_in_effect
 from pyvcs.merge.suggestions.loose_file import LooseFile
 from pyvcs.merge.text.conflict_markers import Labels, Style
+from pyvcs.merge.versions import Versions
 lazy from pyvcs.ext.git_driver.markers.write import GitMarkers
 lazy from pyvcs.ext.git_driver.take_side import take_side
 lazy from pyvcs.git.run_git import GitRepository
+lazy from pyvcs.merge.file.keys_in_blocks import KeysInBlocks
 lazy from pyvcs.merge.suggestions.suggest_file import with_suggestions
 
 IN_CONFLICT = 10
@@ -36,8 +38,8 @@ class MergedForGit:
     """The new content for OURS (None: unchanged), and the result of the merge.
 
     `merged` has the conflicts that are left, with their suggestions, and `accepted` those that a
-    suggestion resolved. `errors` say which rules were ignored, and why. A side that has a `cost`
-    was refused.
+    suggestion resolved. `errors` say which rules were ignored, and why. A side that has a `cost`,
+    or would `harm` a row of a table, was refused.
     """
 
     content: bytes | None
@@ -45,6 +47,7 @@ class MergedForGit:
     errors: tuple[str, ...] = ()
     accepted: tuple[FileConflict, ...] = ()
     cost: SideCost | None = None
+    harm: str = ""
 
     @property
     def is_clean(self) -> bool:
@@ -81,12 +84,16 @@ def merge_for_git(
     if merged.is_clean or merged.fails_a_check:
         return MergedForGit(merged.content, merged, errors)
 
+    key = declared_key(name, rules)
+    rows = KeysInBlocks(merged.text, Versions(*versions), key) if key and merged.text else None
     merged = with_suggestions(name, merged)
     remaining, accepted = file.accept(merged) if accept_all else (merged, ())
     if side and not accepted:
         if not force and (cost := file.cost_of_side(merged, side)):
             return MergedForGit(None, merged, errors, cost=cost)
         remaining, accepted = take_side(name, merged, rules, side, ours=ours, theirs=theirs)
+        if rows and accepted and not force and (harm := rows.harm(remaining.content)):
+            return MergedForGit(None, merged, errors, harm=harm)
         remaining = file.checked(remaining)
     if remaining.is_clean or remaining.fails_a_check:
         return MergedForGit(remaining.content, remaining, errors, accepted)
@@ -107,6 +114,9 @@ def merge_for_git(
             return MergedForGit(content, remaining, errors, accepted)
     # Only the original lines can show the conflicts, so all stay open.
     if merged.conflicts[0].kind in TEXT_KINDS:
+        if rows and rows.are_linked():
+            content = markers.around_cards(merged.text, Versions(*versions), moved=True)
+            return MergedForGit(content, merged, errors)
         text = file.merge(markers.style).text
         return MergedForGit(markers.around_blocks(text), merged, errors)
     return MergedForGit(markers.around_lines(versions), merged, errors)

@@ -88,6 +88,8 @@ def _resolve(
     )
     if result.cost:
         return _why_refused(path, result.cost)
+    if result.harm:
+        return f"{result.harm}; edit the file and `git add` it, or add --force to insist"
     if side and not (result.accepted or result.is_clean):
         command = f"git checkout --{side} -- {git_argument(path)}"
         return (

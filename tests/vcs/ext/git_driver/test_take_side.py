@@ -134,3 +134,22 @@ def test_a_side_of_an_order_says_that_the_items_of_both_stay(tmp_path: Path) -> 
     )
     assert "keeps the items of both" in ann.run("resolve", "--ours", path).err
     assert ann.read(path) == f"{base}      - run: lint\n      - run: ship\n"
+
+
+@pytest.mark.slow
+def test_a_side_cannot_lose_a_row_with_a_corrected_key(tmp_path: Path) -> None:
+    base = "name,size,count\nteh,S,1\n"
+    ann = stopped(tmp_path, "keyed.csv", [base, base.replace("teh", "tea"), base + "tea,L,7\n"])
+    assert "lose the row 'teh'" in ann.run("resolve", "--theirs", ".", check=False).out
+    ann.run("resolve", "--theirs", ".", "--force")
+    assert ann.read("keyed.csv") == "name,size,count\ntea,L,7\n"
+
+
+@pytest.mark.slow
+def test_both_keys_of_a_corrected_row_are_in_one_block(tmp_path: Path) -> None:
+    base = "name,size,count\nteh,S,1\n"
+    theirs = base.replace("1", "2") + "tea,L,7\n"
+    ann = stopped(tmp_path, "keyed.csv", [base, base.replace("teh", "tea"), theirs])
+    assert ann.read("keyed.csv").count("<<<<<<<") == 1
+    ann.run("resolve", "--theirs", ".")
+    assert sorted(ann.read("keyed.csv").split()) == sorted(theirs.split())

@@ -102,10 +102,14 @@ class GitMarkers:
             as_block(chunk, self.labels) if chunk.is_conflict else b"".join(chunk.ours)
             for chunk in chunks
         ]
-        # Git lets you take another side in each block, so both ends of a move must be in one.
         # A conflict without a base, in which one side has nothing, is where an item has arrived.
         moved = any(c.kind == "move" or (c.base is ABSENT and ABSENT in c.sides) for c in conflicts)
         texts = Versions(*(each.content for each in documents))
+        return self.around_cards(text, texts, moved=moved)
+
+    def around_cards(self, text: Text, texts: Versions[bytes], *, moved: bool) -> bytes:
+        """Return a text with markers. If a card or a row has `moved`, its conflicts become one."""
+        # Git lets you take another side in each block, so both ends of a move must be in one.
         text = with_cards_once(text, texts, self.labels, moved=moved)
         if self.style == "merge":
             text = [part if isinstance(part, bytes) else part._replace(base=None) for part in text]
