@@ -1,15 +1,14 @@
 """Recognize an archive that has a secret, or an ignored file.
 
 Idea.        Each member is searched as if it were a file of its own. An ignored file is recognized
-             by its name and size. An archive is recognized by its first bytes, because a wheel or
-             an Office document is a zip file, too.
+             by its name and size. An archive is recognized by its content, because a wheel or an
+             Office document is a zip file, too.
 Cost.        A changed archive is unpacked in each poll until it is committed, or held. Of a binary
              member of a zip file, only the first piece is unpacked.
 Not handled. The contents of an archive in an archive, and of encrypted members.
 """
 
 import os
-import re
 import tarfile
 import zipfile
 from collections.abc import Callable, Iterator
@@ -39,11 +38,11 @@ _COMPRESSIONS: dict[bytes, Callable[[IO[bytes]], Any]] = {
     b"\x1f\x8b\b": lambda file: gzip.open(file),
     b"BZh": lambda file: bz2.open(file),
     b"\xfd7z": lambda file: lzma.open(file),
+    b"]\0\0": lambda file: lzma.open(file),  # the older format, `.lzma`
     b"(\xb5/": lambda file: zstd.open(file),
+    b"P*M": lambda file: zstd.open(file),  # `pzstd` begins with a frame that readers skip.
 }
 """By the first three bytes. A build of Python may lack a module, so each is loaded when needed."""
-_TAR = rb"(?s).{148}[0-7 ]{6,7}\0"
-"""The checksum of the first header. The old format, which automake writes, has no magic number."""
 
 type _Opener = Callable[[], IO[bytes] | None]
 type _Listing = list[tuple[bytes, int, Secrecy]]
@@ -104,21 +103,10 @@ def _search(path: bytes, file: IO[bytes]) -> _Listing:
 
 def _members(path: bytes, file: IO[bytes]) -> Iterator[tuple[bytes, int, _Opener]]:
     """Yield the members of a zip or tar file. Another compressed file has one, of unknown size."""
-    magic = file.read(4)
-    file.seek(0)
-    if magic == b"PK\3\4":
-        with zipfile.ZipFile(file) as zipped:
-            for member in zipped.infolist():
-                name = member.filename
-                with suppress(UnicodeError):  # `zip` and macOS write UTF-8 without saying so.
-                    name = name.encode("cp437").decode()
-                yield os.fsencode(name), member.file_size, partial(zipped.open, member)
-        return
-    if decompress := _COMPRESSIONS.get(magic[:3]):
+    decompress = None if _is_tar(file) else _COMPRESSIONS.get(_start(file, 3))
+    if decompress:
         file = decompress(file)
-    is_tar = re.match(_TAR, file.read(tarfile.BLOCKSIZE))
-    file.seek(0)
-    if is_tar:
+    if _is_tar(file):
         with tarfile.open(fileobj=file, mode="r:") as tar:
             for each in tar:
                 yield os.fsencode(each.name), each.size, partial(tar.extractfile, each)
@@ -126,3 +114,25 @@ def _members(path: bytes, file: IO[bytes]) -> Iterator[tuple[bytes, int, _Opener
                     return  # We would have to unpack this member to find the next name.
     elif decompress:
         yield splitext(path)[0], -1, lambda: file
+    elif zipfile.is_zipfile(file):  # This looks at the end, since a program may come first.
+        with zipfile.ZipFile(file) as zipped:
+            for member in zipped.infolist():
+                name = member.filename.replace("\\", "/")  # PowerShell 5 writes backslashes.
+                with suppress(UnicodeError):  # `zip` and macOS write UTF-8 without saying so.
+                    name = name.encode("cp437").decode()
+                yield os.fsencode(name), member.file_size, partial(zipped.open, member)
+
+
+def _is_tar(file: IO[bytes]) -> bool:
+    """Check the first header's checksum. The old format, which automake writes, has no magic."""
+    try:
+        tarfile.TarInfo.frombuf(_start(file, tarfile.BLOCKSIZE), "utf-8", "replace")
+    except tarfile.HeaderError:
+        return False
+    return True
+
+
+def _start(file: IO[bytes], size: int) -> bytes:
+    start = file.read(size)
+    file.seek(0)
+    return start

@@ -4,6 +4,9 @@ import json
 import os
 import shlex
 import sys
+import tarfile
+from compression import lzma, zstd
+from io import BytesIO
 from pathlib import Path
 from types import SimpleNamespace
 from zipfile import ZIP_DEFLATED, ZipFile
@@ -779,6 +782,34 @@ def test_a_private_key_in_a_compressed_file_stays_out(ann: Folder, pack: str) ->
     assert [name.partition(".")[0] for name in ann.files] == ["manual"]
 
 
+def packed(first: str = "photo") -> bytes:
+    content = BytesIO()
+    with tarfile.open(fileobj=content, mode="w") as archive:
+        for name in first, ".env":
+            member = tarfile.TarInfo(name)
+            member.size = 3
+            archive.addfile(member, BytesIO(b"A=1"))
+    return content.getvalue()
+
+
+@pytest.mark.slow
+def test_an_archive_is_recognized_however_it_begins(ann: Folder) -> None:
+    zipped(ann, {".env": "A=1"})
+    tar, zip_file = packed(), (ann.folder / "all.zip").read_bytes()
+    kinds = {
+        "old.tar.lzma": lzma.compress(tar, lzma.FORMAT_ALONE, preset=0),
+        "parallel.tar.zst": b"P*M\x18\4\0\0\0size" + zstd.compress(tar),
+        "checksum-without-nul.tar": tar[:148] + b"0%b " % tar[148:154] + tar[156:],
+        "like-bzip2.tar": packed("BZh.txt"),
+        "long-name.tar": packed("photo" * 40),
+        "program.zip": b"#!/bin/sh\n" + zip_file,
+    }
+    for name, content in kinds.items():
+        (ann.folder / name).write_bytes(content)
+    ann.then("echo swim > plan")
+    assert ann.files == {"plan"}
+
+
 def zipped(ann: Folder, members: dict[str, str], name: str = "all.zip") -> None:
     with ZipFile(ann.folder / name, "w", ZIP_DEFLATED) as archive:
         for member, content in members.items():
@@ -791,13 +822,16 @@ def zipped(ann: Folder, members: dict[str, str], name: str = "all.zip") -> None:
     [
         ("word/document.xml", f"<w:t>{made_up_token('ghp_', 36)}</w:t>", False),
         ("word/document.xml", KEY.replace("\n", "</w:t></w:r></w:p><w:p><w:r><w:t>"), False),
+        ("xl/sheet1.xml", KEY.replace("\n", "&#13;\n"), False),
+        ("xl/sharedStrings.xml", KEY.replace("\n", "_x000D_\n"), False),
+        ("app\\.env", "A=1", False),
         ("home/.aws/config", "aws_secret_access_key = hunter2", False),
         ("master.key", "0123abcd", False),
         ("prod.env", "PASSWORD=${FROM_VAULT}", True),
         ("ca.pem", KEY.replace("PRIVATE KEY", "CERTIFICATE"), True),
         (".env/", "", True),
     ],
-    ids=range(7),
+    ids=range(10),
 )
 def test_a_member_of_an_archive_is_judged_like_a_file(ann, member, content, is_sent):
     zipped(ann, {member: content}, "all.docx")
