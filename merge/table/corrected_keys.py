@@ -6,11 +6,12 @@ Idea.        Conflicts are about keys. So a row with a new key can be in two of 
 Invariant.   A result has such a row no more and no less often than the sides have it. It repeats no
              key that they don't repeat. This module never affects a merge.
 Cost.        Linear in each version. Cells are only compared if a side has lost and gained keys.
-Not handled. A row that has lost its key and also its name, or most of its cells, is another row.
+Not handled. A row with a new key and another edit is another row, unless it has kept a name and
+             half of its cells.
 """
 
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from contextlib import suppress
 from functools import cached_property
@@ -168,30 +169,41 @@ def _rows_with(table: KeyedTable, keys: _Keys) -> _Rows:
 
 def _new_keys(old: KeyedTable, new: KeyedTable) -> Iterator[tuple[_OldRow, Cells, _Row]]:
     """Yield each row whose key has changed, with its new key and cells."""
-    before, after = (Counter(map(table.key_of, table.body)) for table in (old, new))
-    gone, added = before - after, after - before
-    if not (gone and added):
+    olds, news = _surplus_keys(old, new), _surplus_keys(new, old)
+    if not (olds and news):
         return
-    by_key = {key: frozenset(rows) for key, rows in _rows_with(old, gone.keys()).items()}
+    by_key = {key: frozenset(rows) for key, rows in _rows_with(old, {*olds.values()}).items()}
     as_in_diff = TablePair(old, new, key_of_pair(old, new, old.key_names)).rows
-    for n, o in (_pairs_by_name(old, new) | as_in_diff).items():
-        was, key = old.key_of(old.body[o]), new.key_of(new.body[n])
-        if was in gone and key in added:
+    for n, o in (_pairs_by_cells(old, new, olds, news) | as_in_diff).items():
+        if o in olds and n in news:
             cells = _row(old, old.body[o])
-            name = _OldRow(was, cells, by_key[was] - {cells}) if before[was] > 1 else _OldRow(was)
-            yield name, key, _row(new, new.body[n])
+            others = by_key[olds[o]] - {cells}
+            was = _OldRow(olds[o], cells, others) if others else _OldRow(olds[o])
+            yield was, news[n], _row(new, new.body[n])
 
 
-def _pairs_by_name(old: KeyedTable, new: KeyedTable) -> dict[int, int]:
-    """Pair the rows that have kept a unique text and half of their cells, or else all of them.
+def _surplus_keys(table: KeyedTable, other: KeyedTable) -> dict[int, Cells]:
+    """Return the keys that a table has more often than another, by the indexes of their rows."""
+    keys = list(map(table.key_of, table.body))
+    surplus = Counter(keys) - Counter(map(other.key_of, other.body))
+    return {n: key for n, key in enumerate(keys) if key in surplus}
+
+
+def _pairs_by_cells(
+    old: KeyedTable, new: KeyedTable, gone: Iterable[int], added: Iterable[int]
+) -> dict[int, int]:
+    """Pair the rows that have kept all their other cells, or a name and half of them.
 
     That is too little for a merge to move an edit, but enough to stop a resolution.
     """
     columns = [c for c in old.columns if c in new.columns and c not in old.key]
-    olds, news = ({n: t.values(row, columns) for n, row in enumerate(t.body)} for t in (old, new))
-    pairs = unique_pairs(olds, news, lambda row: sum(map(bool, row)) > 1 and row)
-    for c in range(len(columns)):
-        for n, o in unique_pairs(olds, news, itemgetter(c)).items():
-            if LETTER.search(news[n][c]) and are_alike(olds[o], news[n]):
-                pairs.setdefault(n, o)
+    before = [old.values(row, columns) for row in old.body]
+    olds = {o: before[o] for o in gone}
+    news = {n: new.values(new.body[n], columns) for n in added}
+    pairs = unique_pairs(olds, news, lambda row: any(row) and row)
+    for c, values in enumerate(zip(*before, strict=True)):
+        if 4 * len(set(values)) > 3 * len(values):  # Otherwise it has no names, but states or such.
+            for n, o in unique_pairs(olds, news, itemgetter(c)).items():
+                if LETTER.search(news[n][c]) and are_alike(olds[o], news[n]):
+                    pairs.setdefault(n, o)
     return pairs

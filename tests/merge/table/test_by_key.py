@@ -241,6 +241,8 @@ def outcomes(*versions: str) -> list[str]:
         ("011,box,2|", "101,box,2|", "011,box,2|101,oak,7|", "101,box,2 lose"),
         ("010,box,2|", "101,box,2|", "010,box,2|101,oak,7|", "101,box,2 lose"),
         (",box,2|", "101,box,2|", ",box,2|101,oak,7|", "101,box,2 lose"),
+        ("011,,2|", "101,,2|", "011,,2|101,oak,7|", "101,,2 lose"),
+        ("1,,2|2,,2|", "1,,2|3,,2|", "1,,2|2,,2|3,,7|", "1,,2+3,,2 lose"),
         ("011,box,2|", "101,box,8|", "011,box,5|", "101,box,8 duplicate"),
         ("011,box,2|", "101,box,2|", "777,box,2|", "101,box,2 duplicate lose 777,box,2"),
         ("011,box,2|", "101,box,2|", "101,oak,7|", "101,box,2 101,oak,7"),
@@ -256,6 +258,15 @@ def outcomes(*versions: str) -> list[str]:
 )
 def test_no_sides_double_or_lose_a_row_with_a_corrected_key(base, ours, theirs, expected) -> None:
     assert outcomes(base, ours, theirs) == expected.split(" ")
+
+
+def test_a_status_that_only_one_row_has_does_not_name_that_row() -> None:
+    base = b"id,status,hours\n1,done,1\n2,done,2\n3,todo,3\n"
+    ours, theirs = base.replace(b"3,todo,3", b"4,todo,8"), base + b"4,done,5\n"
+    merged = merge_file(
+        "a.csv", base=base, ours=ours, theirs=theirs, rules={"": {"identity": "id"}}
+    )
+    assert merged.take("theirs") == theirs.replace(b"3,todo,3\n", b"")
 
 
 def test_the_base_cannot_lose_a_row_with_a_corrected_key_unless_you_insist() -> None:
