@@ -26,6 +26,7 @@ EXCUSES = {
     "waiting-move": "`mv` was refused, because that file waits to be written",
     "rewound-branch": "tokens or commits are gone from a branch that somebody has taken back",
     "staged-and-reverted": "a commit left a file modified that was staged, and reverted on disk",
+    "untracked-after-abort": "--abort left a file that was first committed during the merge",
     "below-unusable-rules": "a commit skipped a new file below a disputed or emptied ignore file",
     "moved-below-unusable-rules": "that file was moved there, so the commit kept its old name",
     # Commands that fail, and undo
