@@ -28,7 +28,10 @@ StrictModes no
 PasswordAuthentication no
 KbdInteractiveAuthentication no
 PermitRootLogin prohibit-password
-SetEnv PATH={folder}/bin:/usr/bin:/bin {variables}
+# The default takes twice as long as all the rest of a login.
+KexAlgorithms curve25519-sha256
+# With SHLVL, bash doesn't run the ~/.bashrc of the person who runs the tests.
+SetEnv PATH={folder}/bin:/usr/bin:/bin SHLVL=1 {variables}
 """
 
 SSH_HOST = """\
