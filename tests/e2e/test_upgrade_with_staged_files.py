@@ -4,31 +4,35 @@ Until her first `add`, 0.9.0 and 0.10.0 committed everything, and hid what `mv` 
 That `add` wrote the setting commit.all. With or without it, there is nothing to convert.
 """
 
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
-from support.real_release import unpack_release, with_release
+from support.real_release import unpack_release
+from support.running_release import RunningRelease, running_release
 from support.terminals.terminal import Terminal
 
 pytestmark = [pytest.mark.git, pytest.mark.slow]
 
 
 @pytest.fixture(scope="module", params=["0.9.0", "0.10.0"])
-def release(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    return unpack_release(request.param, tmp_path_factory.mktemp("release"))
+def old(
+    request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
+) -> Iterator[RunningRelease]:
+    with running_release(unpack_release(request.param, tmp_path_factory.mktemp("release"))) as old:
+        yield old
 
 
 @pytest.fixture(params=[False, True], ids=["before her first add", "after it"])
-def ada(request: pytest.FixtureRequest, release: Path, tmp_path: Path) -> Terminal:
-    """Return her terminal, in which `run_process` starts the old release, and `run` this one."""
-    ada = with_release(Terminal(tmp_path / "ada"), release)
-    ada.run_process("init")
+def ada(request: pytest.FixtureRequest, old: RunningRelease, tmp_path: Path) -> Terminal:
+    ada = Terminal(tmp_path / "ada")
+    old.run(ada, "init")
     ada.write("dish", "milk\n")
     ada.write("drink", "tea\n")
     if request.param:
-        ada.run_process("add", ".")
-    ada.run_process("commit", "-m", "first")
+        old.run(ada, "add", ".")
+    old.run(ada, "commit", "-m", "first")
     assert ("all = false" in stored_state(ada).get("config", "")) == request.param
     return ada
 
@@ -46,8 +50,10 @@ def status(ada: Terminal) -> list[str]:
     return done.out.splitlines()
 
 
-def test_a_commit_takes_the_old_stage_and_undo_goes_back_past_it(ada: Terminal) -> None:
-    ada.run_process("mv", "drink", "cup")
+def test_a_commit_takes_the_old_stage_and_undo_goes_back_past_it(
+    ada: Terminal, old: RunningRelease
+) -> None:
+    old.run(ada, "mv", "drink", "cup")
     ada.write("dish", "soup\n")
     ada.write("scratch", "private\n")
     unstaged = [" M dish", "?? scratch"]
@@ -63,20 +69,20 @@ def test_a_commit_takes_the_old_stage_and_undo_goes_back_past_it(ada: Terminal) 
     ada.run("fsck")
 
 
-def test_a_password_in_the_old_stage_is_shown_and_named(ada: Terminal) -> None:
+def test_a_password_in_the_old_stage_is_shown_and_named(ada: Terminal, old: RunningRelease) -> None:
     ada.write("dish", "sesame\n")
-    ada.run_process("commit", "-am", "oops")
-    ada.run_process("reset", "--soft", "HEAD~1")
+    old.run(ada, "commit", "-am", "oops")
+    old.run(ada, "reset", "--soft", "HEAD~1")
     ada.write("dish", "soup\n")
 
     assert status(ada) == ["MM dish"]
     assert "dish" in ada.run("commit", "-m", "again").err
 
 
-def test_an_old_stash_comes_back(ada: Terminal) -> None:
-    ada.run_process("mv", "drink", "cup")
+def test_an_old_stash_comes_back(ada: Terminal, old: RunningRelease) -> None:
+    old.run(ada, "mv", "drink", "cup")
     ada.write("scratch", "private\n")
-    ada.run_process("stash", "-u")
+    old.run(ada, "stash", "-u")
     assert status(ada) == []
 
     ada.run("stash", "pop")
@@ -84,14 +90,16 @@ def test_an_old_stash_comes_back(ada: Terminal) -> None:
     assert (status(ada), ada.run("cat", "HEAD:cup").out) == (["?? scratch"], "tea\n")
 
 
-def test_a_stopped_merge_is_finished_without_add_or_aborted(ada: Terminal) -> None:
+def test_a_stopped_merge_is_finished_without_add_or_aborted(
+    ada: Terminal, old: RunningRelease
+) -> None:
     for switch, dish in (("switch -c topic", "soup"), ("switch main", "rice")):
-        ada.run_process(*switch.split())
+        old.run(ada, *switch.split())
         ada.write("dish", f"{dish}\n")
         ada.write(dish, f"how to cook {dish}\n")
-        ada.run_process("commit", "-Am", dish)
-    assert ada.run_process("merge", "topic", check=False).code == 1
-    ada.run_process("mv", "drink", "cup")
+        old.run(ada, "commit", "-Am", dish)
+    assert old.run(ada, "merge", "topic", check=False).code == 1
+    old.run(ada, "mv", "drink", "cup")
     ada.write("dish", "stew\n")
     ada.write("scratch", "private\n")
 
