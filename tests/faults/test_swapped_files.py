@@ -19,9 +19,17 @@ COMMANDS_BY_KIND = {
 ALL = [(kind, command) for kind, commands in COMMANDS_BY_KIND.items() for command in commands]
 
 
+@pytest.fixture(scope="module")
+def folders(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Path]:
+    """A folder for each kind of peer, so that each is built only once."""
+    return {kind: tmp_path_factory.mktemp(kind) for kind in COMMANDS_BY_KIND}
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize(("kind", "command"), ALL)
-def test_nothing_outside_changes_leaks_or_hangs(tmp_path: Path, kind: str, command: str) -> None:
+def test_nothing_outside_changes_leaks_or_hangs(
+    folders: dict[str, Path], kind: str, command: str
+) -> None:
     """Law: A sync follows no symlink inside a remote at a path, and uses neither its settings nor
     its working tree. The exceptions, which docs/internals/inputs.md lists, need `safe.directory`.
 
@@ -34,7 +42,7 @@ def test_nothing_outside_changes_leaks_or_hangs(tmp_path: Path, kind: str, comma
     """
     done = subprocess.run(
         [sys.executable, "-m", "support.replication.swapped_files", kind, command],
-        cwd=tmp_path,
+        cwd=folders[kind],
         env={**os.environ, "PYTHONPATH": os.fspath(ROOT / "tests")},
         stdin=subprocess.DEVNULL,
         capture_output=True,
