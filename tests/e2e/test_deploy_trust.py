@@ -18,6 +18,7 @@ from support.project_files import ROOT
 from support.replication.ports import reserved_ports
 from support.replication.sshd import running_sshd
 from support.signers import commit_of, oid_of, planted, start_signing, statuses
+from support.terminals.restored_set_up import restored_set_up
 from support.terminals.terminal import Done, Terminal
 
 pytestmark = [pytest.mark.slow, pytest.mark.posix, pytest.mark.needs("ssh-keygen", "git")]
@@ -108,14 +109,19 @@ class Site:
         subprocess.run(["git", "-C", self.top / "hub", *words], check=True)
 
 
+@pytest.fixture(scope="module")
+def fresh_site(tmp_path_factory: pytest.TempPathFactory) -> Callable[[str], Site]:
+    return restored_set_up(Site, tmp_path_factory)
+
+
 @pytest.fixture(params=["folder", "git"])
-def site(request: pytest.FixtureRequest, tmp_path: Path) -> Site:
-    return Site(tmp_path, request.param)
+def site(request: pytest.FixtureRequest, fresh_site: Callable[[str], Site]) -> Site:
+    return fresh_site(request.param)
 
 
 @pytest.fixture
-def folder_site(tmp_path: Path) -> Site:
-    return Site(tmp_path, "folder")
+def folder_site(fresh_site: Callable[[str], Site]) -> Site:
+    return fresh_site("folder")
 
 
 def unsigned_commit(site: Site) -> None:
@@ -238,8 +244,8 @@ def test_a_forgery_that_arrives_after_the_check_is_not_deployed(site: Site) -> N
     assert site.files == {"door": "locked\n", "../loaded": "shut\nlocked\n"}
 
 
-def test_no_tag_or_branch_passes_for_a_commit_id(tmp_path: Path) -> None:
-    site = Site(tmp_path, "git")
+def test_no_tag_or_branch_passes_for_a_commit_id(fresh_site: Callable[[str], Site]) -> None:
+    site = fresh_site("git")
     site.ada.commit("locked", {"door": "locked\n"})
     site.evil_tree()
     site.eve.run("push", "origin", "evil")
@@ -354,8 +360,8 @@ def test_updates_go_on_after_an_honest_automatic_merge(folder_site: Site) -> Non
     site.deploys("locked\n")
 
 
-def test_a_server_with_other_files_keeps_them_until_you_move_them(folder_site: Site) -> None:
-    site = folder_site
+def test_a_server_with_other_files_keeps_them_until_you_move_them(tmp_path: Path) -> None:
+    site = Site(tmp_path, "folder")  # `fresh_site` needs the folder that this test deletes.
     site.server.type_line("rm -r .pyvcs; echo default > door; echo secret > key")
     assert site.follow(SET_UP).code == 0
     site.refuses("no commit yet")

@@ -15,6 +15,7 @@ import pytest
 import pyvcs
 from pyvcs.merge import Assumption
 from pyvcs.merge.assumptions import AssumptionKind
+from support.terminals.restored_set_up import restored_set_up
 from support.terminals.terminal import Done, Terminal
 from support.waiting import wait_until
 
@@ -127,6 +128,11 @@ class Team:
         return [self.bob.run(*each.split(), check=False) for each in commands.split(";")][-1]
 
 
+@pytest.fixture(scope="module")
+def team_at_work(tmp_path_factory: pytest.TempPathFactory) -> Callable[[Case], Team]:
+    return restored_set_up(Team.at_work, tmp_path_factory)
+
+
 def typing(commands: str) -> Callable[[Team], Done]:
     return lambda team: team.type(commands)
 
@@ -221,12 +227,14 @@ def test_a_merge_names_the_file_and_the_place(tmp_path: Path) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", KINDS)
 @pytest.mark.parametrize("way", WAYS)
-def test_each_way_says_each_kind(tmp_path: Path, way: str, kind: AssumptionKind) -> None:
+def test_each_way_says_each_kind(
+    team_at_work: Callable[[Case], Team], way: str, kind: AssumptionKind
+) -> None:
     """Law: If a merge assumes something that you should check, a command that merges prints a note,
     unless you pass `-q`.
     """
     case = KINDS[kind]
-    done = WAYS[way](Team.at_work(tmp_path, case))
+    done = WAYS[way](team_at_work(case))
     assert done.code == 0
     if case.place is None:
         assert not lines_of(done)
@@ -244,9 +252,11 @@ def with_conflict(case: Case) -> Case:
 @pytest.mark.parametrize("case", [WALL, BILLS], ids=["document", "table"])
 @pytest.mark.parametrize("way", [way for way in WAYS if way != "stash pop over edits"])
 @pytest.mark.slow
-def test_it_is_said_beside_a_new_conflict(tmp_path: Path, way: str, case: Case) -> None:
+def test_it_is_said_beside_a_new_conflict(
+    team_at_work: Callable[[Case], Team], way: str, case: Case
+) -> None:
     """`stash pop` is refused if it conflicts with an edit."""
-    done = WAYS[way](Team.at_work(tmp_path, with_conflict(case)))
+    done = WAYS[way](team_at_work(with_conflict(case)))
     assert done.code != 0
     check_says_once(done, case)
     assert "assum" not in done.err.partition("hint: ")[2], "the hint comes last"
