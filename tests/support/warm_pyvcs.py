@@ -22,14 +22,27 @@ _UNTIL_EXIT = ExitStack()
 
 _PRELOADED = (
     "anyio._backends._asyncio",
+    "encodings.idna",
     "pyvcs.cli.commands.serve",
     "pyvcs.cli.commands.ui",
     "pyvcs.cli.commands.watch",
+    "pyvcs.cli.main",
+    "pyvcs.cli.reports.service_log",
     "pyvcs.cli.root",
+    "pyvcs.ext.server.app",
+    "pyvcs.ext.server.plain_http",
+    "pyvcs.ext.server.repositories",
+    "pyvcs.ext.server.run",
     "pyvcs.ext.server.serve",
     "pyvcs.ext.watch.watcher",
+    "pyvcs.history.repacker",
+    "pyvcs.sync.peer.client",
     "pyvcs.sync.peer.server",
-    "uvicorn.lifespan.on",
+    "pyvcs.worktree.update.updater",
+    "tomlkit",
+    "uvicorn.lifespan.off",
+    "uvicorn.loops.asyncio",
+    "uvicorn.loops.auto",
     "uvicorn.protocols.http.auto",
 )
 
