@@ -9,6 +9,7 @@ import re
 from collections.abc import Hashable, Iterator
 from decimal import Decimal
 from functools import lru_cache, reduce
+from itertools import zip_longest
 
 from pyvcs.merge.table.named_rows import text_of
 
@@ -62,8 +63,8 @@ def respellings(before: bytes, after: bytes) -> tuple[Way, ...]:
     if (truth := _IS_TRUE.get(before.lower())) is not None:
         return tuple(("truth", yes) for yes, no in _TRUTH_VALUES if after == (yes if truth else no))
     if not before.isascii():  # `Łódź` has become `?ód?`.
-        pattern = "".join(re.escape(c) if c.isascii() else f"[{c}?]" for c in text_of(before))
-        return (LETTERS,) if re.fullmatch(pattern, text_of(after)) else ()
+        pairs = zip_longest(text_of(before), text_of(after), fillvalue="")
+        return (LETTERS,) if all(a == b or (b == "?" and not a.isascii()) for a, b in pairs) else ()
     return tuple(_of_date(before, after))
 
 
