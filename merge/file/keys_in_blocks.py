@@ -15,7 +15,7 @@ class KeysInBlocks:
         ours = b"".join(part if isinstance(part, bytes) else part.contents[0] for part in text)
         disputed = DisputedKeys(ours, key)
         self._keys = [
-            disputed.of(b"".join(part.base.lines) if part.base else b"", part.contents)
+            disputed.of(part.texts.base, part.contents)
             for part in text
             if isinstance(part, MarkerBlock)
         ]

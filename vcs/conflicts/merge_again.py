@@ -298,14 +298,13 @@ def _conflicts_of_rows(
         if isinstance(part, bytes):
             parts.append(part)
             continue
-        ours, theirs = part.contents
+        base, ours, theirs = part.texts
         old = old_rows.get(table.key_of(ours or theirs))
         if old is None:
             raise InvalidDocument("rows that have merged would be in conflict")
         sides = old.narrowed(ours=ours, theirs=theirs)
         if not ours:  # A merge never shows a deletion.
             sides.reverse()
-        base = b"".join(part.base.lines) if part.base else b""
         hunk_id = short_id(b"1", *(side.content for side in sides))
         hunk = ConflictHunk(hunk_id, old.conflict.kind, base, tuple(sides), sides[0].content)
         parts.append(hunk)
